@@ -55,13 +55,17 @@ public sealed interface Delivery<T> {
         public enum Reason {
             /** This subscription or its node was too slow, and the publisher stopped waiting for it. */
             SLOW,
-            /** The messages are no longer retained: their buffers were freed before this node joined or while it was disconnected. */
+            /**
+             * The messages are no longer retained, for example because their buffers were freed before this node joined
+             * or while it was disconnected. A {@linkplain Delivery#marksInterruption notice of interruption} also has
+             * this reason.
+             */
             RELEASED,
             /** The buffer for partly received messages was full. It holds 64 MiB, or the maximum message size if that is larger. */
             NO_ROOM,
             /**
-             * The value could not be decoded. This is reported to a listener, and to a Pekko stream whose supervision
-             * strategy is to resume.
+             * The value could not be decoded. A Pekko stream fails instead of getting this gap, unless it has a
+             * delivery limit or a resuming supervision strategy.
              */
             UNDECODABLE
         }

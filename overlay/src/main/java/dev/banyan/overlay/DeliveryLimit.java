@@ -3,10 +3,11 @@ package dev.banyan.overlay;
 import java.util.Objects;
 
 /**
- * Limits how often a durable subscriber receives the same message; see {@link ListenOptions#withDeliveryLimit}. After the last attempt,
- * the message is republished to a dead-letter topic with its body and headers. The headers defined by this class are added if they fit.
+ * Limits how many times a durable subscriber receives the same message; see {@link ListenOptions#withDeliveryLimit}.
+ * After the last attempt, the message is republished to a dead-letter topic with its body and headers. The headers
+ * defined by this class are added if they fit.
  *
- * @param attempts the number of deliveries; 2 to 1,000, so that one broken connection never exhausts the limit
+ * @param attempts the maximum number of deliveries; 2 to 1,000, so that one broken connection never exhausts the limit
  * @param deadLetterTopic the topic that receives the message after the last attempt; some node must store this topic
  */
 public record DeliveryLimit(int attempts, String deadLetterTopic) {

@@ -175,7 +175,7 @@ public final class DeployOptions {
         return supersede;
     }
 
-    /** Returns the shared paths, sorted. Each is a link to storage outside the version, so that its data survives deployments. */
+    /** Returns the paths to share, sorted. Each links to storage outside the version, which survives deployments. */
     public List<String> shared() {
         return shared;
     }

@@ -2,13 +2,13 @@ package dev.banyan.overlay;
 
 /** The states of a {@link DeploymentGeneration}. */
 public enum DeploymentState {
-    /** The targets, the members that the deployment selects, are downloading the version. */
+    /** No wave has started: the targets (the selected members) are downloading the version, or a migration runs. */
     STAGING,
-    /** The targets are activating the version in waves. */
+    /** The targets are activating the version in waves, or the {@link DeployOptions#bake} time is running. */
     ROLLING_OUT,
     /** The canaries are healthy, and the rollout waits for {@link Deployments#resume}. */
     AWAITING_PROMOTION,
-    /** An operator has paused the rollout, the node that drives it is gone, or too few targets respond. */
+    /** Paused by an operator, a missing driver node, too few responding targets, or an unknown migration outcome. */
     PAUSED,
     /** The rollout has completed. The version is now the stable one, which new members get. */
     SUCCEEDED,

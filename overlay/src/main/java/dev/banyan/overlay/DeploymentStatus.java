@@ -59,7 +59,7 @@ public record DeploymentStatus(
         ACTIVATING,
         /** The member is downloading or verifying the version. */
         FETCHING,
-        /** The member is waiting for content. */
+        /** The member lacks the version, and no other member is sending it. */
         WAITING,
         /** The member has not received the latest state of the deployment. */
         BEHIND,

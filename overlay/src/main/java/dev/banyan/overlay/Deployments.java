@@ -124,7 +124,7 @@ public interface Deployments {
     /** Returns whether this node, or a node from which it accepts deployments, has deployed the name and not removed it. */
     boolean isDeployed(String name);
 
-    /** Lets the current wave, the batch of members that is being updated, finish, and starts no other. */
+    /** Pauses the rollout: the current wave (the batch of members being updated) finishes, and no other starts. */
     CompletionStage<DeploymentStatus> pause(String name);
 
     /**

@@ -35,7 +35,7 @@ final class JacksonModules {
     }
 
     private static final class ScalaModule extends DefaultScalaModule {
-        /** Returns the supertype, so that the JVM can link the enclosing class even if the Scala module is absent. */
+        /** Declared as {@link Module}, so that the JVM can link the enclosing class without the Scala module. */
         static Module create() {
             return new ScalaModule();
         }

@@ -93,7 +93,7 @@ public final class ListenOptions {
         return options;
     }
 
-    /** Returns the {@link SlowPolicy} and start position. Options such as {@link #startTime} can start later. */
+    /** Returns the {@link SlowPolicy} and start position. Options such as {@link #startTime} skip further messages. */
     public SubscribeOptions basic() {
         return basic;
     }

@@ -25,7 +25,7 @@ public record MemberResult(
         VERIFIED,
         /** The member could not store or apply the file. */
         FAILED,
-        /** The member crashed or was disconnected. */
+        /** The member crashed or was disconnected, or it was named as a recipient but is not in the group. */
         GONE,
         /** The member left the group. */
         LEFT,

@@ -34,10 +34,10 @@ public interface Overlay extends AutoCloseable {
     /** Returns the node's name, which is unique in its cluster. */
     String name();
 
-    /** Returns the {@code host:port} of the control channel, which other nodes can use as a seed. */
+    /** Returns the control channel's {@code host:port}, usable as a seed; on an edge node, {@link #dataAddress}. */
     String controlAddress();
 
-    /** Returns the {@code host:port} at which the node accepts links. */
+    /** Returns the {@code host:port} at which the node accepts links; {@code outbound} if it only dials out. */
     String dataAddress();
 
     /** Returns the node's current bandwidth limits. */

@@ -47,7 +47,7 @@ public sealed interface OverlayEvent {
         }
     }
 
-    /** The node has lost its parent and is searching for another. */
+    /** The node has lost its path to the root. Unless it is leaving, it searches for another parent. */
     record Orphaned(Instant at, String lostParent, String cause, String detail) implements OverlayEvent {}
 
     /** A child has attached to this node. */
@@ -139,6 +139,8 @@ public sealed interface OverlayEvent {
      */
     record LiveRefused(Instant at, String what, String setting) implements OverlayEvent {}
 
-    /** The consumer of {@link Group#events} was too slow, and {@code count} events were dropped at this point. */
+    /**
+     * The event stream's consumer or the listener was too slow, and {@code count} events were dropped at this point.
+     */
     record Missed(Instant at, long count) implements OverlayEvent {}
 }

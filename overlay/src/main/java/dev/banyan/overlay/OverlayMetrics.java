@@ -86,7 +86,7 @@ public final class OverlayMetrics implements MeterBinder {
         return values.getOrDefault(key, Double.NaN);
     }
 
-    /** Refreshes the snapshot unless it is recent. Only the thread that starts the refresh waits for it. */
+    /** Starts a refresh and waits for it; returns at once if the snapshot is recent or a refresh is running. */
     private void refresh(Duration timeout) {
         CompletableFuture<?> snapshotApplied;
         synchronized (refreshLock) {

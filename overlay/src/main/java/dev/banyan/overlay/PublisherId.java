@@ -8,7 +8,7 @@ package dev.banyan.overlay;
  * @param number distinguishes the publishers of one incarnation
  */
 public record PublisherId(String node, long life, int number) {
-    /** The placeholder in a delivery that has no publisher; see {@link Delivery#marksInterruption}. */
+    /** The placeholder in a notice; see {@link Delivery#marksInterruption} and {@link Delivery#marksEndOfReplay}. */
     public static final PublisherId NONE = new PublisherId("", 0, 0);
 
     @Override

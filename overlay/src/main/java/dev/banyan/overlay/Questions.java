@@ -57,8 +57,8 @@ public interface Questions<Q, A> {
      * query the responder. Use {@link #answer(List, Function)} to permit other nodes.
      *
      * @param how computes a response. It is called for up to 8 queries concurrently, on threads where it may block. If
-     *     it throws, the node logs the exception and sends no response; {@link #query} reports the message of an
-     *     {@link OverlayException}, and the class of any other exception
+     *     it throws, the node logs the exception and sends a failure instead of a response; {@link #query} reports the
+     *     message of an {@link OverlayException}, and the class of any other exception
      * @return a handle that unregisters the responder when it is closed
      * @throws OverlayException if this node already has a responder for this kind of query
      */

@@ -87,8 +87,9 @@ public interface Topic<T> {
     Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener);
 
     /**
-     * Subscribes to new messages with a callback. A gap ends the subscription, and fails {@link Subscription#ended}. To continue after gaps, use
-     * {@link #onMessage(SubscribeOptions, Consumer, Consumer)}.
+     * Subscribes to new messages with a callback. A gap ends the subscription, and fails {@link Subscription#ended},
+     * unless it {@linkplain Delivery#sparesStoredMessages spares stored messages}. To continue after gaps, use {@link
+     * #onMessage(SubscribeOptions, Consumer, Consumer)}.
      */
     Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage);
 

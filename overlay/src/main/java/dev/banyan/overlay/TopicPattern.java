@@ -43,7 +43,7 @@ public interface TopicPattern<T> {
 
     /**
      * Subscribes to new messages with a callback that takes the topic's name and the message. A gap ends the
-     * subscription, and fails {@link Subscription#ended}.
+     * subscription, as described for {@link Topic#onMessage(Consumer)}.
      */
     Subscription onMessage(BiConsumer<? super String, ? super Delivery.Message<T>> onMessage);
 

@@ -10,9 +10,9 @@ import java.util.List;
  * @param fileBytes the size of the file, in bytes
  * @param elapsed the time from the start of the transfer to the last result
  * @param bytesSent the number of payload bytes that the source sent, before compression and including retransmissions
- * @param members one result for each recipient that was in the group during the transfer or whose node failed in the 24
- *     hours before it, sorted by name. The source is included only for a rollback. A transfer to all members omits the
- *     members without a receive directory, unless no recipient has one
+ * @param members one result for each recipient that was named, was in the group during the transfer, or whose node
+ *     failed in the 24 hours before it, sorted by name. The source is included only for a rollback. A transfer to all
+ *     members omits the members without a receive directory, unless no recipient has one
  */
 public record TransferResult(String id, long fileBytes, Duration elapsed, long bytesSent, List<MemberResult> members) {
     public TransferResult {

@@ -100,7 +100,7 @@ public record TransferStatus(
          * are known.
          */
         COMPLETE,
-        /** This node could not store the file, and only relays it. */
+        /** This node could not store the file, and only relays it; or it is the source, and could not read the file. */
         FAILED,
         /** The source has ended the transfer. */
         ENDED

@@ -56,7 +56,7 @@ public interface TransferTracer {
      *
      * @param requestedChunks the number of chunks that it requested explicitly
      * @param lateChunks the number of those requests that timed out
-     * @param upstreamChanges how often it switched to another upstream neighbour
+     * @param upstreamChanges the number of times that it switched to another upstream neighbour
      */
     record Repairs(long requestedChunks, long lateChunks, long upstreamChanges) {
         /** No repairs. */

@@ -11,7 +11,7 @@ import java.util.OptionalDouble;
  * @param group the group's name
  * @param self the name of this node
  * @param root the name of the root; empty until the node knows one
- * @param attached whether the node has recently received a root heartbeat
+ * @param attached whether the node is the root, or has a parent and has recently received a root heartbeat
  * @param parent the name of this node's parent; empty on the root, and on any other node while it has no parent
  * @param parentRtt the measured round-trip time to the parent; zero on the root
  * @param delayToRoot the one-way delay from the root along the tree, estimated from round-trip times

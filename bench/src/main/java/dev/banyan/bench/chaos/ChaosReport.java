@@ -35,7 +35,7 @@ public record ChaosReport(
         @Nullable Double convergedSeconds,
         LogSummary logs,
         @Nullable String directory) {
-    /** The operations of one feature. Latencies are those of the successful ones. */
+    /** The operations of one feature. Latencies omit failures and batches of several messages. */
     public record Workload(String name, long operations, long succeeded, long medianMillis, long maxMillis) {}
 
     /**

@@ -26,7 +26,7 @@ final class RunStatistics {
 
     private RunStatistics() {}
 
-    /** Whether an operation counts in the latencies. A failure does not, nor a batch, which pauses between messages. */
+    /** Whether an operation has a latency. Failures have none, nor do batches that pause between their messages. */
     static boolean hasLatency(Event<Operation> event) {
         return event.fact().result().succeeded()
                 && !(event.fact() instanceof Operation.Published batch && batch.count() > 1);

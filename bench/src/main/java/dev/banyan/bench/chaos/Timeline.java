@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /** Draws the faults, operations and latencies of a run. */
 final class Timeline {
     private static final Plot.Axis TIME = new Plot.Axis("time since the launch (s)", false);
-    /** The limit on a feature's successful operations, and again on its failed ones. Keeps a long run's page small. */
+    /** Limits a lane's successes and, separately, its failures, and scales the latency plots. Keeps the page small. */
     private static final int MARKS_PER_LANE_MAX = 600;
 
     private static final List<List<Feature>> LATENCY_PLOTS = List.of(

@@ -6,16 +6,16 @@ package dev.banyan.bench.demo;
  * @param nodes nodes at the start, the source included
  * @param killed nodes killed
  * @param survivors nodes that were not killed, the source included
- * @param verified survivors whose file has the same SHA-256 as the original
+ * @param verified survivors whose file has the same SHA-256 as the original, the source included
  * @param fileBytes size of the file
- * @param seconds from the call of send until the last survivor had the file
+ * @param seconds from the call of send until the transfer had ended on every survivor, or until the timeout
  * @param sourceCopies payload bytes that the source wrote to links, including repairs, divided by {@code fileBytes}
  * @param fanOut the allowed number of children per node
  * @param maxFanOut most children any node had at once
  * @param orphans how often a survivor lost its parent after the start of the transfer
- * @param reattachments how often a survivor found a new parent after such a loss
- * @param stretchP50 the median stretch of the receivers just before the first kill. Stretch is the emulated delay from
- *     the source along the tree, divided by the direct delay.
+ * @param reattachments how often a survivor replaced or regained a failed parent, even without being an orphan
+ * @param stretchP50 the median stretch of the receivers just before the first kill, or at the start if there was none.
+ *     Stretch is the emulated delay from the source along the tree, divided by the direct delay.
  * @param stretchP90 the 90th percentile of the stretch
  * @param longestStallMillis longest time between two chunks at any surviving receiver
  */

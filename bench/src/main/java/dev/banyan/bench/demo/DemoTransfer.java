@@ -91,6 +91,7 @@ final class DemoTransfer {
                 problems);
     }
 
+    /** Returns the {@link System#nanoTime} when the transfer had ended on all survivors, or the wait timed out. */
     private long pollAndKill(String transferId, long fileBytes, Screen.Meter meter, ExecutorService killExecutor) {
         Waits.Wait wait = waits.begin();
         long shownBytes = 0;

@@ -25,7 +25,8 @@ final class Formation {
     }
 
     /**
-     * Waits until every node is attached below the source and known to the source, and then until the tree is stable.
+     * Waits until every node is attached below the source and known to the source. Then waits a limited time for the
+     * tree to become stable; it is no error if it does not.
      *
      * @throws DemoException naming the nodes that are not attached at the timeout
      */
@@ -44,7 +45,7 @@ final class Formation {
     }
 
     /**
-     * Waits until every survivor has a living parent, and the history has recorded that parent.
+     * Waits until every survivor is the root or has a living parent, and the history agrees.
      *
      * @return the failure message after a timeout; otherwise empty
      */

@@ -31,7 +31,7 @@ public interface Screen {
         /**
          * Updates the progress.
          *
-         * @param bytes the bytes received so far, summed over the receivers; never decreases
+         * @param bytes the received fraction at the living receivers, times the meter's total; never decreases
          * @param complete the number of receivers that have the whole file
          * @param receivers the number of living receivers
          */

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the parent and children of every demo node from its events, and counts the changes. Prints a line whenever an
- * orphan (a node that has lost its parent) finds a new parent. Thread-safe.
+ * Tracks the parent and children of every demo node from its events, and counts the changes. Prints a line for each
+ * repair, as when an orphan (a node that has lost its parent) finds a new parent. Thread-safe.
  */
 final class TreeHistory {
     private final Screen screen;
@@ -37,6 +37,7 @@ final class TreeHistory {
         /** Whether an event has set the parent. Snapshots then no longer change the parent. */
         private boolean parentFromEvent;
 
+        /** The loss of the parent that has not been repaired yet; null if there is none. */
         private OverlayEvent.@Nullable Orphaned orphanedEvent;
         private int orphanedCount;
         private int reattachedCount;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** The directory of one demo run, with a subdirectory for each receiver. Deleted on close, unless it is kept. */
+/** The directory of one demo run, with a subdirectory for each node. Deleted on close, unless it is kept. */
 final class Workspace implements AutoCloseable {
     /** Free space required in addition to the copies of the file, so that the demo does not fill the disk. */
     private static final long MARGIN_BYTES = 256 * 1024 * 1024;

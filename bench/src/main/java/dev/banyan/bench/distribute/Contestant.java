@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public enum Contestant {
     /** Embedded Banyan nodes, all of them core nodes. */
     BANYAN(GroupCrew::new),
-    /** Edge nodes as recipients; the source is the core node that they join through. */
+    /** Like {@link #BANYAN}, but the recipients are edge nodes, which join through the source, a core node. */
     EDGE(GroupCrew::new),
     /** Like {@link #EDGE}, with TLS and signed transfers, which is the recommended set-up. */
     EDGE_TLS(GroupCrew::new),

@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 abstract class Crew<H extends Crew.Recipient> {
     static final Duration TRANSFER_TIMEOUT = Duration.ofHours(1);
 
+    /** The object in a worker process. The source's object has this type too, although it receives nothing. */
     interface Recipient {
         /** Waits until the file with this name is complete, and returns the {@link System#nanoTime} of its completion. */
         long awaitFile(String name) throws Exception;

@@ -200,7 +200,7 @@ public record DistributeOptions(
         return members - members / sites;
     }
 
-    /** Returns the link rate of a host; host 0 is the source. */
+    /** Returns the link rate of a host or, with {@code --sites}, of a site. Host 0 is the source. */
     BitRate rateOf(int host) {
         return host > members - slowMembers() ? new BitRate(rate().bitsPerSecond() / QUARTER) : rate();
     }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param delayMillis the one-way delay
  * @param boundSeconds the lower bound of the distribution time; see {@link DistributeOptions#boundSeconds}
  * @param warmUpsMax the maximum number of warm-up transfers; with 0, all of Banyan's figures are those of fresh nodes
- * @param killed the runs in which core nodes were killed; null without {@code --kill}
- * @param edgeKilled the runs in which edge nodes were killed; null if there were none
+ * @param killed the runs of {@code banyan} in which recipients were killed; null if there were none
+ * @param edgeKilled the runs of {@code edge} in which recipients were killed; null if there were none
  * @param edgeToCore the time of {@code edge} divided by that of {@code banyan}; null unless both were measured
  * @param own the figures of Banyan's core nodes, the contestant {@code banyan}; null unless it was measured
  * @param peers the other contestants by name, in the order of measurement

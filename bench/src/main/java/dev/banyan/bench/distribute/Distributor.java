@@ -14,10 +14,10 @@ interface Distributor {
     /** Starts the transfer, and returns the {@link System#nanoTime} at which it started. */
     long send(Path file);
 
-    /** Returns the path of a recipient's copy; empty until the tool reports the copy as complete. Does not block. */
+    /** Returns the path of a recipient's copy; empty until the system reports it as complete. Does not block. */
     Optional<Path> completedCopy(int host);
 
-    /** Returns the share of the received payload, 0 to 1, that the recipients already had; empty if the tool does not count it. */
+    /** Returns the share of the received payload, 0 to 1, that the recipients already had; empty if it is unknown. */
     default Optional<Double> duplicateShare() {
         return Optional.empty();
     }

@@ -133,8 +133,9 @@ public final class NetworksBench {
     }
 
     /**
-     * A tool's time limit. A third-party tool gets at least the time that Banyan took, or Banyan's limit while that
-     * time is unknown. A third-party tool that times out is therefore slower than Banyan.
+     * Returns a tool's time limit. A third-party tool gets {@code --peer-limit} times the bound, but at least the time
+     * that each Banyan build took, or Banyan's limit while such a time is unknown. A third-party tool that times out is
+     * therefore slower than every build that finished.
      */
     private double limitSeconds(Tool tool, double boundSeconds, Map<Tool, Result> results) {
         double banyanLimit = BANYAN_LIMIT_FACTOR * boundSeconds + Worker.TIMEOUT.toSeconds();

@@ -43,7 +43,7 @@ public final class NetworksChart {
 
     private record Caption(String name, String links) {}
 
-    /** A tool's label and bar colour. The colours are from the Okabe-Ito palette, for colour-blind readers. */
+    /** A tool's name in the chart, and its bar colour. The palette is Okabe-Ito, for colour-blind readers. */
     private record Series(String name, String colour) {}
 
     private final StringJoiner shapes = new StringJoiner("\n");

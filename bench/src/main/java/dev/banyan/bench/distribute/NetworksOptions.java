@@ -140,7 +140,7 @@ public record NetworksOptions(
             return Contestants.parse(Tool.class, label);
         }
 
-        /** Returns the tools that can run: aria2 needs to be installed, and two others need a baseline build. */
+        /** Returns the tools that can run: aria2 must be installed, and mixed and baseline need a baseline build. */
         public static List<Tool> available(boolean hasBaseline) {
             return Stream.of(values())
                     .filter(tool -> tool == ARIA2

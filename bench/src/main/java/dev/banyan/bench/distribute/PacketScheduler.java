@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PacketScheduler<P> {
     /**
-     * The minimum queue capacity, as sending time. A queue also holds its host's longest RTT, so that TCP can fill the
-     * link.
+     * The minimum queue capacity, as sending time. The capacity is also at least the host's longest RTT, so that TCP
+     * can fill the link.
      */
     private static final long QUEUE_NANOS_MIN = 50_000_000;
 

@@ -173,6 +173,7 @@ public final class RebuiltBench {
         return run;
     }
 
+    /** Returns the bytes received so far on all links except the source's; 0 on loopback. */
     private long bytesReceivedByRemoteMembers() {
         return network == null
                 ? 0

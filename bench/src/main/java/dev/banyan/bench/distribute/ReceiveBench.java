@@ -17,7 +17,7 @@ public final class ReceiveBench {
     /** The recipients in a chain: the measured relay and its child. */
     private static final int RECEIVERS = 2;
 
-    /** Consecutive transfers with negligible JIT compilation that end the warm-up. High, as transfers are short. */
+    /** Warm-up ends after this many consecutive turns with negligible JIT compilation; high, as turns are short. */
     private static final int SETTLED_TURNS = 10;
 
     private final ReceiveOptions options;

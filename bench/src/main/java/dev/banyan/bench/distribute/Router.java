@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The router of a {@link ShapedNetwork}. It receives the hosts' IPv4 packets as VXLAN datagrams (RFC 7348), and forwards them when a
- * {@link PacketScheduler} says so. The last byte of a host's IP and MAC addresses is its index plus one.
+ * The router of a {@link ShapedNetwork}. It receives the hosts' IPv4 packets as VXLAN datagrams (RFC 7348), and
+ * forwards each at the time that a {@link PacketScheduler} assigns to it. The last byte of a host's IP and MAC
+ * addresses is its index plus one.
  */
 final class Router {
     static final int PORT = 4789;

@@ -30,7 +30,7 @@ import java.util.function.IntFunction;
 final class StandaloneGroup implements Distributor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** The source's control port and each side's link port. A {@code recipientLink} of 0 selects any free port. */
+    /** The source's control and link ports, and the link port of each recipient, for which 0 selects a free port. */
     record Ports(int control, int sourceLink, int recipientLink) {
         static final Ports DEFAULT = new Ports(7350, 7360, 7360);
     }
@@ -144,7 +144,7 @@ final class StandaloneGroup implements Distributor {
         return receivedBytes == 0 ? Optional.empty() : Optional.of(duplicateBytes / receivedBytes);
     }
 
-    /** Runs a command of Banyan against the source's node, and returns what it prints for {@code --json}. */
+    /** Runs a {@code banyan} command against the source's node, and returns what it prints for {@code --json}. */
     JsonNode runOnSource(String... arguments) {
         String printed =
                 Shell.run(Crew.TRANSFER_TIMEOUT, nodes.getFirst().launcher().command(List.of(arguments), "--json"));

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the BitTorrent client of one host: untuned {@code aria2c}, or libtorrent with its preset for high performance.
- * Neither looks for peers outside the benchmark.
+ * Neither looks for other BitTorrent clients outside the benchmark.
  */
 final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
     private static final String ARIA2_COMMAND = "aria2c";

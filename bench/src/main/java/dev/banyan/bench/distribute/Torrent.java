@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Writes a single-file torrent (BEP 3). */
+/** Encodes a single-file torrent (BEP 3). */
 final class Torrent {
     /** A common piece size for files of up to a few GB. */
     static final int PIECE_BYTES = 256 * 1024;

@@ -20,7 +20,7 @@ final class Tracker implements AutoCloseable {
     private static final int COMPACT_PEER_BYTES = 6;
     private static final int BAD_REQUEST = 400;
     private static final int OK = 200;
-    /** The announce interval. It is longer than any measurement, so each peer announces only once. */
+    /** The announce interval. It is longer than any measurement, so no peer makes a periodic announcement. */
     private static final int INTERVAL_SECONDS = 3600;
 
     private final HttpServer server;

@@ -68,7 +68,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     }
 
     /**
-     * Returns the free resources of this machine.
+     * Returns the available memory, the free disk space in a directory, and this process's limit on open files.
      *
      * @throws BenchException if the directory cannot be used
      */

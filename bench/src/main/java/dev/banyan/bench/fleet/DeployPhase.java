@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The phase that deploys from the source to all other nodes, with a canary and four further waves, and verifies the copies on disk. */
+/**
+ * The phase that deploys from the source to all other nodes, with a canary and then waves of 25 %, and verifies the
+ * copies on disk.
+ */
 record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
     private static final DeployOptions OPTIONS =
             DeployOptions.defaults().withCanary(1).withBatchPercent(25);

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
- * The phase that tests durable topics. Every node subscribes under a durable name; half of the nodes are then killed, miss
- * messages, and must catch up after their restart. Meanwhile, the source publishes "ticks" on a plain (non-durable)
- * topic.
+ * The phase that tests durable topics. Every node subscribes under a durable name; up to half of the nodes are then
+ * killed, miss messages, and must catch up after their restart. Meanwhile, the source publishes "ticks" on a plain
+ * (non-durable) topic.
  */
 final class DurablePhase {
     private final Fleet fleet;

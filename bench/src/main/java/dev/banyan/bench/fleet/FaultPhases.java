@@ -7,7 +7,7 @@ import dev.banyan.server.cli.text.Format;
 import java.util.List;
 import java.util.Optional;
 
-/** The phases of {@code bench fleet} that inject faults. Each ends with the whole fleet in one tree, or throws a {@link BenchException}. */
+/** The phases kill, core and partition. Each ends with all nodes in one tree, or throws a {@link BenchException}. */
 final class FaultPhases {
     /** Until the kill, the rate is limited so that the whole transfer would take this long. */
     private static final int THROTTLED_SECONDS = 60;

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The phases of {@code bench fleet} that inject no faults. A failed check throws {@link BenchException}. */
+/** The phases that inject no faults, except {@link DeployPhase}. A failed check throws {@link BenchException}. */
 final class FeaturePhases {
     private static final int SURVEYS_MAX = 3;
     private static final Duration SURVEY_PAUSE = Duration.ofSeconds(5);
@@ -30,7 +30,7 @@ final class FeaturePhases {
         this.directory = directory;
     }
 
-    /** Starts all JVMs at once, and waits until their nodes form a single tree. */
+    /** Starts all JVMs at once, and waits until their nodes form one tree and the source lists them all. */
     void runTree(Findings findings) {
         double launchedAt = fleet.now();
         double cpuBefore = fleet.sampleCpuSeconds();

@@ -25,9 +25,9 @@ import java.util.function.Function;
 /** The running nodes of {@code bench fleet}. Phases use it to start, kill, query and wait for the nodes. Not thread-safe. */
 final class Fleet {
     private static final Duration TICK = Duration.ofSeconds(1);
-    /** The first polling interval. It is shorter than {@link #TICK}, so that short steps are timed more precisely. */
+    /** Polling backs off from this to {@link #TICK}, so that short steps are timed more precisely. */
     private static final Duration FIRST_POLL = Duration.ofMillis(125);
-    /** The longest polling interval is one tick per this many JVMs, as status requests burden standalone nodes. */
+    /** Polling intervals are multiplied by the JVM count divided by this, as requests burden standalone nodes. */
     private static final int JVMS_POLLED_PER_TICK = 10;
 
     private final Layout layout;
@@ -122,7 +122,7 @@ final class Fleet {
         processes.kill(jvms);
     }
 
-    /** Samples all running nodes. */
+    /** Samples all running nodes, and records the snapshot in the timeline. */
     Snapshot sample() {
         latestSnapshot = new Snapshot(merged(askJvms("sample", NodeSet::sample)));
         timeline.add(latestSnapshot);

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Runs the phases of {@code bench fleet}. A failed phase does not end the run unless the fleet stays broken. */
+/** Runs the phases of {@code bench fleet}. After a failure, the rest run only if the fleet forms one tree. */
 public final class FleetBench {
     private final FleetOptions options;
     private final Watcher watcher;

@@ -165,7 +165,7 @@ public record FleetOptions(
         }
     }
 
-    /** Puts the phases into their order of execution, and adds {@link Phase#TREE}. */
+    /** Validates the options, puts the phases into their order of execution, and adds {@link Phase#TREE}. */
     public FleetOptions {
         Require.workingDirectory(directory);
         Require.writable("--html", html);

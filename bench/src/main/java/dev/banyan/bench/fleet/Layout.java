@@ -17,7 +17,7 @@ record Layout(List<Jvm> jvms) {
     /** The purpose of the nodes in a JVM. */
     enum Kind {
         SEEDS,
-        /** A quarter of the nodes, which the phase {@code kill} kills. */
+        /** A quarter of the nodes. The phases {@code kill} and {@code durable} kill all, {@code core} one JVM. */
         QUARTER,
         /** Killed together with {@link #QUARTER} in the phase {@code durable}. */
         SECOND_QUARTER,
@@ -90,7 +90,7 @@ record Layout(List<Jvm> jvms) {
         return sourceJvm().nodes().getLast();
     }
 
-    /** Returns the node that is made the root, so that the phase {@code kill} also kills the root. */
+    /** Returns the node that is made the root if the phase {@code kill} is selected, so that the root is killed. */
     String preferredRoot() {
         return of(Kind.QUARTER).getFirst().nodes().getFirst();
     }

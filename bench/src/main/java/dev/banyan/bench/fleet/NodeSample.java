@@ -5,7 +5,7 @@ import dev.banyan.bench.harness.NodeHandle;
 /**
  * The state of one node at one moment.
  *
- * @param messages the number of topic messages that the node has received in order
+ * @param messages the number of messages of the phase {@code topic} that the node has received in order
  * @param violation a description of the first lost, repeated or reordered message; empty if there is none
  */
 record NodeSample(

@@ -19,11 +19,11 @@ public enum Phase {
     DEPLOY,
     /** The CPU, memory and sockets of the idle fleet are measured. */
     IDLE,
-    /** Every node has a durable subscription. Half of the nodes are down during publishing, and must catch up. */
+    /** Every node has a durable subscription. Up to half are down during publishing, and must catch up. */
     DURABLE,
     /** A quarter of the nodes, including the root, is killed during a transfer. */
     KILL,
-    /** All core nodes are killed. */
+    /** All core nodes are killed. Without them, a file is sent, and one JVM of edge nodes is restarted. */
     CORE,
     /** All nodes are killed, and then restarted together. */
     RESTART,

@@ -34,7 +34,7 @@ record Snapshot(Map<String, NodeSample> nodes) {
 
     /**
      * Checks that the given nodes form one tree: all are attached, they agree on one of them as the root, and the
-     * root's roster (its list of descendants) has exactly the other nodes.
+     * root's roster (its list of descendants) has exactly the other nodes. If only its size is known, that is compared.
      *
      * @return a description of the unmet condition; empty if the nodes form one tree
      */

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a standalone node's admin API. It uses none of the node's classes, so it works with any release. A request
- * throws an {@link IOException} if no complete response arrives in time. Thread-safe.
+ * A client of a standalone node's admin API. It uses none of the node's classes, so it works with any release. A
+ * request that gets no response in time throws an {@link IOException}, except in {@link #sendForText}. Thread-safe.
  */
 public final class AdminClient {
     /** The JVM option that a {@link #forwarded} client needs in order to send the header {@code Host: localhost}. */
@@ -64,7 +64,7 @@ public final class AdminClient {
         return new AdminClient(node, true, address);
     }
 
-    /** Reads the node's admin address and token files; returns false if one is missing. Must precede any request. */
+    /** Reads the token and, unless forwarded, the address; false if a file is missing. Must precede any request. */
     public boolean readCredentials() throws IOException {
         try {
             if (!forwarded) {

@@ -1,6 +1,6 @@
 package dev.banyan.bench.harness;
 
-/** A failure that ends a benchmark. The message is shown to the user, and gives the cause and the next step. */
+/** A failure of a benchmark or of one of its steps. The message tells the user the cause and what to do. */
 public final class BenchException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -43,8 +43,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node in this JVM. It must join a group before it is used. Failed waits throw a {@link BenchException}, except in
- * the methods of {@link NodeHandle}.
+ * A node in this JVM. It must join a group before it is used. A failed wait throws a {@link BenchException}, or a
+ * {@code CompletionException} in the methods of {@link NodeHandle}. Closing simulates a crash.
  */
 public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     /** The name of the group of {@link #join}, and of its {@link #topic}. */

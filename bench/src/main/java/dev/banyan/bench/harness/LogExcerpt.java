@@ -12,7 +12,7 @@ public final class LogExcerpt {
 
     private LogExcerpt() {}
 
-    /** Returns a message suffix with the first error, or else the last lines; empty for an empty or unreadable log. */
+    /** Returns a message suffix: a few lines from the first error on, or else the last; empty if none can be read. */
     public static String of(Path log) {
         try {
             // Unlike Files.lines, this tolerates the incomplete UTF-8 sequence that a killed process can leave.

@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of a node, whether embedded or standalone. Methods block unless they return a future. */
+/** The operations of a node, whether embedded or standalone. Any method may block. */
 public interface NodeHandle {
-    /** The name of the state table, of the deployment, and of the topic if an operation has no topic parameter. */
+    /** The name of the state table, the deployment, the durable subscription, and the topic unless one is passed. */
     String FLEET_NAME = "fleet";
 
     /**
@@ -94,7 +94,10 @@ public interface NodeHandle {
      */
     void publish(String topic, IntStream numbers, int copies, Duration timeout);
 
-    /** Waits for this many subscribers, publishes the messages of {@link MessageCheck}, and waits until all are acknowledged. */
+    /**
+     * Waits for this many subscribers, publishes the messages of {@link MessageCheck}, and waits until all are
+     * acknowledged. A {@link StandaloneNode} ignores both parameters, so it does not wait for subscribers.
+     */
     Acknowledged publish(int subscribers, Duration timeout);
 
     /** Sets this node's value in the state table. */

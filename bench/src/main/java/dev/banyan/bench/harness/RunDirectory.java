@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The working directory of a run. A shell process removes the directory and the run's network namespaces when the shell's
- * standard input ends. That happens on {@link #close}, and also when this JVM is killed. Thread-safe.
+ * The working directory of a run. When its standard input ends, a shell process (the cleaner) removes the run's network
+ * namespaces and, unless it is to be kept, the directory. That happens on {@link #close}, and also when this JVM is
+ * killed. Thread-safe.
  */
 public final class RunDirectory implements AutoCloseable {
     /**

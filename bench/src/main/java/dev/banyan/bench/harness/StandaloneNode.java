@@ -57,7 +57,7 @@ public final class StandaloneNode implements NodeHandle {
         return process;
     }
 
-    /** Returns the harness's HTTP client, which is usable once {@link #controlAddress} or {@link #treeSize} has found the node listening. */
+    /** Returns the harness's HTTP client, which is usable once {@link AdminClient#readCredentials} has succeeded. */
     public AdminClient admin() {
         return admin;
     }

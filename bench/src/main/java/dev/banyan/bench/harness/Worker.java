@@ -97,7 +97,7 @@ public final class Worker<T> {
         return Await.result(submit(query), "a request to " + name(), timeout);
     }
 
-    /** Returns the worker's wall-clock, CPU and compilation times, by sending an empty request. */
+    /** Returns the worker's monotonic, CPU and compilation times, by sending an empty request. */
     public Reading<Boolean> reading() {
         return measure(_ -> true, TIMEOUT);
     }

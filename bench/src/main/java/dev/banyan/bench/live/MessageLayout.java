@@ -3,8 +3,9 @@ package dev.banyan.bench.live;
 import java.nio.ByteBuffer;
 
 /**
- * The header of a benchmark message: its number and its scheduled send time, as big-endian 64-bit integers. The time is a
- * {@link System#nanoTime}, which all processes of a machine share. Offsets are absolute, and the buffer's position does not change.
+ * The header of a benchmark message: its number and its send time (at a fixed rate, the scheduled time), as big-endian
+ * 64-bit integers. The time is a {@link System#nanoTime}, which all processes of a machine share. Offsets are absolute,
+ * and the buffer's position does not change.
  */
 public final class MessageLayout {
     public static final int BYTES_MIN = 2 * Long.BYTES;

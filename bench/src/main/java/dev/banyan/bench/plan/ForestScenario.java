@@ -138,6 +138,7 @@ public record ForestScenario(
                 .sum();
     }
 
+    /** Returns 0 for the source, although it has children in every stripe. */
     private int countStripesWithChildren(Forest forest, int member) {
         return (int) IntStream.range(0, forest.stripeCount())
                 .filter(s -> member != source && forest.childCount(s, member) > 0)

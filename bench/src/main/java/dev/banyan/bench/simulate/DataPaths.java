@@ -9,7 +9,7 @@ interface DataPaths {
 
     /**
      * Returns all transmissions of one packet, in causal order: every sender but the source has received a copy earlier
-     * in the list. A member forwards only the first copy that it receives.
+     * in the list. A member forwards at most one copy: its first in the list.
      */
     List<Copy> copies(int source);
 }

@@ -75,6 +75,7 @@ final class Deliveries {
         }
     }
 
+    /** Returns the members that have joined, and have neither crashed nor gone silent. */
     private BitSet runningMembers() {
         BitSet running = new BitSet();
         for (SimNode node : group.alive()) {

@@ -12,7 +12,7 @@ import java.math.BigDecimal;
  * @param deliveryMinInCalm the lowest delivery of the packets sent outside the fault windows and the 30 s after each
  * @param secondsToFullDelivery from the end of the last fault window until the sending of the last packet that did not
  *     reach all members; 0 if no such packet was sent after that window
- * @param orphans the number of members whose parent failed
+ * @param orphans the recoveries from a parent's failure, plus {@code orphansLeft}; a member may count repeatedly
  * @param orphansLeft the number of living orphans that still had no parent at the end
  * @param recoveryMillisP50 from a parent's failure until the orphan's link to another parent was open
  */

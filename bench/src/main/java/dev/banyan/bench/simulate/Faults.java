@@ -116,7 +116,7 @@ final class Faults {
     private void massCrash() {
         List<Integer> members =
                 randomMembers((int) Math.round(plan.members() * plan.scenario().crashFraction()));
-        // Record all failures before the first crash, so that no victim counts as another victim's orphan.
+        // Record the orphans first, while the tree is intact. Those that crash too are left out of the results.
         members.forEach(recoveries::beforeFailureOf);
         members.forEach(group::crash);
         failedCount += members.size();

@@ -21,7 +21,7 @@ final class Recoveries {
         this.group = group;
     }
 
-    /** Records the member's running children as orphans. */
+    /** Records the member's running children as orphans. If the member is itself an orphan, forgets that. */
     void beforeFailureOf(int member) {
         group.node(member).ifPresent(parent -> {
             orphanedAtNanos.remove(parent.id());

@@ -6,7 +6,8 @@ import java.util.Optional;
 /**
  * The outcome of one run of {@code banyan simulate}.
  *
- * @param violation the invariant that is violated at the end, with the command that reproduces it; empty if none is
+ * @param violation an invariant that is still violated after the group has had time to settle, with the command that
+ *     reproduces the run; empty if there is none
  */
 public record SimulationRun(SimulationMetrics figures, Curves curves, Optional<String> violation) {
     /** A point of a curve. */
@@ -16,8 +17,8 @@ public record SimulationRun(SimulationMetrics figures, Curves curves, Optional<S
      * The data for the plots.
      *
      * @param stretch the fraction of members (y) whose stretch (tree delay / direct delay) is at most x
-     * @param plainStretch the same if data is forwarded as in the NICE or Narada paper; empty for other protocols
-     * @param meanDelayMillis the mean delay along the tree (y) at each simulated second (x), until the faults begin
+     * @param plainStretch the same with plain forwarding (for Narada, over all sources); empty without NICE or Narada
+     * @param meanDelayMillis the mean delay along the tree (y) at each sampled second (x), until the faults begin
      * @param delivery the fraction of members (y) that received the packet sent at second x; empty without faults
      */
     public record Curves(

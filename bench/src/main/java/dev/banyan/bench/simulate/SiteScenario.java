@@ -39,11 +39,12 @@ public final class SiteScenario {
     public record Row(String name, int members, int treeEntries, double copies, int minimum, int unicast) {}
 
     /**
-     * The result of a run. {@code minimum} and {@code unicast} are sums over the innermost sites; see {@link Row}.
+     * The result of a run. {@code crossings}, {@code minimum} and {@code unicast} are sums over the {@link Row}s of the
+     * zones, or of the regions if there are no zones.
      *
      * @param verified the recipients that have the file
      * @param sourceCopies the copies that the source sent
-     * @param crossings the copies that crossed between sites in total
+     * @param crossings the copies that entered a site
      * @param seconds the virtual time of the transfer
      */
     public record Report(

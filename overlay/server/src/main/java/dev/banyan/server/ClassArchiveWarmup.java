@@ -40,8 +40,8 @@ import java.util.stream.Stream;
 
 /**
  * Exercises nodes and short commands, so that the JVM records the classes that they load. The launcher runs this class after
- * each build to create a class archive, with which nodes and commands start faster and use less memory. The warm-up runs a few nodes on
- * loopback in a temporary directory, and each step has a timeout.
+ * each build to create a class data sharing (CDS) archive, with which nodes and commands start faster and use less
+ * memory. The warm-up runs a few nodes on loopback in a temporary directory, and each step has a timeout.
  */
 final class ClassArchiveWarmup {
     private static final long TIMEOUT_SECONDS = 30;
@@ -133,7 +133,7 @@ final class ClassArchiveWarmup {
     }
 
     private static StandaloneNode start(Path config) {
-        // This setting also forces compression, which the node would skip on a link as fast as loopback.
+        // Besides patches, patch=always forces compression, which the node would skip on a link as fast as loopback.
         return StandaloneNode.start(NodeConfig.load(config, List.of("banyan.bulk.patch=always")));
     }
 

@@ -12,7 +12,7 @@ public interface CommandProvider {
     CommandGroup commands();
 
     /**
-     * Loads the classes that these commands need, so that the CDS archive includes them. See {@link
+     * Loads the classes that these commands need, so that the class data sharing archive includes them. See {@link
      * ClassArchiveWarmup}.
      *
      * @param directory an existing temporary directory, which the caller deletes

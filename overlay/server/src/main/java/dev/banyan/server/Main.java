@@ -203,7 +203,7 @@ public final class Main implements Runnable {
 
     /**
      * Returns a group that holds only the command named by the first argument, because registering all commands is
-     * slow. Empty if the command is unknown or needs all others.
+     * slow. Empty if the command is unknown, or is 'help' or 'completion', which describe all commands.
      */
     private static Optional<CommandGroup> groupOfNamedCommand(String... args) {
         if (args.length == 0 || args[0].equals("completion") || args[0].equals("help")) {

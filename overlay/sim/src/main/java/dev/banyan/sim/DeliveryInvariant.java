@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /**
  * Checks live streams: a subscriber receives no duplicates, and is notified of any messages that it misses. A node
- * reads only the bytes that are still in its logs, and its logs stay within its memory limit.
+ * reads only the bytes that are still in its logs, and its logs stay within its memory limit. Also reports the
+ * incorrect receipts that {@link ReceiptLedger} finds.
  */
 final class DeliveryInvariant implements SimInvariant {
     @Override

@@ -16,12 +16,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Checks receipts, which tell a publisher that the subscribers have a message. When a message is published, the ledger records the subscribers
- * whose acknowledgements the root must wait for. By the time of the receipt, each of them must have the message or be
- * listed in the receipt as departed. A subscriber is exempt if it has since crashed or unsubscribed, or if it has
- * archived the stream because the stream ended. All subscribers are exempt if the receipt's
- * {@link LiveEffect.ReceiptReady#sameRoot} is false. A receipt must never count more members than have ever subscribed
- * to the topic.
+ * Checks receipts, which tell a publisher that the subscribers have a message. When a message is published with a
+ * request for a receipt, the ledger records the subscribers whose acknowledgements the root must wait for. By the time
+ * of the receipt, each of them must have the message or be listed in the receipt as departed. A subscriber is exempt if
+ * it has since crashed or unsubscribed, or if it has archived the stream because the stream ended. All subscribers are
+ * exempt if the receipt's {@link LiveEffect.ReceiptReady#sameRoot} is false. A receipt must never count more members
+ * than have ever subscribed to the topic.
  */
 final class ReceiptLedger {
     private record Message(StreamId stream, long number) implements Comparable<Message> {

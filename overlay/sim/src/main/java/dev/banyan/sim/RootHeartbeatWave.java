@@ -14,7 +14,8 @@ import java.util.TreeSet;
 
 /**
  * Speeds up the simulation of the root's heartbeats (beacons), which would be most of the events in a large, stable tree.
- * While the network is quiescent (free of faults and rate limits), this class delivers each beacon to the whole tree in one event.
+ * While the network is quiescent (free of faults and rate limits), this class delivers a beacon to a whole subtree in
+ * one event.
  *
  * <p>A sender is the root, or a node that still receives beacons as ordinary messages, such as a child of the root that
  * suspects its link has failed. The descendants of a sender follow one {@link RootHeartbeatStream}: they read the

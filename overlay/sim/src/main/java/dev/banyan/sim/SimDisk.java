@@ -122,7 +122,6 @@ public final class SimDisk {
         return true;
     }
 
-    /** The time to open a file and to find any existing data. */
     long openNanos() {
         return OPEN_NANOS;
     }

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Decides which dials and datagrams reach a simulated node. Datagrams model the traffic on real nodes' mail links
- * (control connections between members). An open mail link works in both directions.
- * A datagram therefore arrives if its sender can dial this node, or if this node has recently opened a mail link to the sender.
+ * Decides which dials and datagrams reach a simulated node. Datagrams model the traffic on real nodes' mail links. An
+ * open mail link works in both directions. A datagram therefore arrives if its sender can dial this node, or if this
+ * node has recently opened a mail link to the sender.
  */
 final class SimFirewall {
     /** The reason of a rejected dial. */

@@ -338,7 +338,7 @@ public final class SimGroup {
         return messageBoundaries.count(stream);
     }
 
-    /** Makes a node subscribe to a topic. {@code number} distinguishes the node's subscriptions. */
+    /** Makes a node subscribe to a topic or pattern. {@code number} distinguishes the node's subscriptions. */
     public void subscribe(int index, long number, String topic, StartAt start, SlowPolicy policy) {
         receipts.subscribed(index, topic);
         simulation.command(index, new SimLive.Command.Subscribe(number, topic, start, policy));
@@ -452,7 +452,7 @@ public final class SimGroup {
     }
 
     /**
-     * The longest time that a cycle of parent pointers may last. It is the sum of three times: the timeout for the
+     * The longest time that a cycle of parent pointers may last. It is the sum of three parts: the timeout for the
      * heartbeats that the root sends down the tree, the time that a node then waits for an ancestor to find a new
      * parent, and the time allowed for the node's own attempt to attach to a new parent.
      */

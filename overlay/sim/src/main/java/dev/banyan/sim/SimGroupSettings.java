@@ -17,12 +17,12 @@ import java.time.Duration;
 /**
  * The settings that all nodes of a simulated group have in common.
  *
- * @param fanOut the maximum number of children of a member
+ * @param fanOut the maximum number of children of a member, not counting its outbound and NAT slots
  * @param builder selects and configures the tree builder
  * @param group the settings of the protocol state machines that the nodes run
  * @param membershipDelay the time from a crash until the simulated membership service ({@link SimMembership}) removes
  *     the node
- * @param contactsEvery the interval at which nodes poll {@link SimMembership} for the current members
+ * @param contactsEvery the interval at which {@link SimMembership} is polled for changes to send to the core nodes
  */
 public record SimGroupSettings(
         int fanOut,

@@ -58,7 +58,7 @@ final class SimLinks {
     private boolean restingLinksChanged;
 
     private double skippedPingsPerSecond;
-    /** The cached earliest deadline of any link; stale if {@link #wakeStale} is set. */
+    /** The cached earliest deadline of the links that are not resting; stale if {@link #wakeStale} is set. */
     private long wakeNanos = Long.MAX_VALUE;
 
     private boolean wakeStale;

@@ -131,7 +131,7 @@ public final class SimLive {
         return List.copyOf(events);
     }
 
-    /** Describes a violation in the deliveries, the acknowledgements or the logs; empty if there is none. */
+    /** Describes a violation in the deliveries, the receipts or the logs; empty if there is none. */
     Optional<String> violation() {
         for (SubscribingApp app : apps.values()) {
             if (app.subscriber.violation().isPresent()) {

@@ -39,7 +39,7 @@ final class SimMembership {
         return taken;
     }
 
-    /** Returns the oldest members, the node itself and, in a large cluster, a new random selection of the others. */
+    /** Returns all members of a small cluster; otherwise the oldest, a new random sample of the rest, and the node. */
     List<NodeId> contactsOf(NodeId node) {
         int size = oldestFirst.size();
         if (size <= OLDEST_CONTACTS + RANDOM_CONTACTS) {

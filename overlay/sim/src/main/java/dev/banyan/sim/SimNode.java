@@ -136,6 +136,7 @@ public final class SimNode implements SimProcess {
                 .orElse(null);
     }
 
+    /** Creates and stores {@link #live}, when the {@link GroupCore} first needs it. */
     private StreamHost newLive() {
         SimLive created = shared.liveFactory().apply(this);
         live = created;
@@ -148,7 +149,7 @@ public final class SimNode implements SimProcess {
         return Objects.requireNonNull(live, "set when the streams are created");
     }
 
-    /** Closes the node's publishers, if any, because the node is leaving. */
+    /** Closes the leaving node's publishers, if any, once their waiting messages have been written to the logs. */
     void closePublishers() {
         if (live != null) {
             live.leave();
@@ -160,6 +161,7 @@ public final class SimNode implements SimProcess {
         return live == null ? Optional.empty() : live.violation();
     }
 
+    /** Only constructs the live streams, for {@link SharedContext#liveFactory}. Other callers use {@link #live()}. */
     SimLive newLive(MessageBoundaries boundaries, ReceiptLedger receipts) {
         return new SimLive(shell, group, tree, links, boundaries, receipts);
     }

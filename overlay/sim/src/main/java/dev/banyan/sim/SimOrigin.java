@@ -35,7 +35,7 @@ public final class SimOrigin {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /** Stops sending data to a member, without closing its connection. Ends the silence of any other member. */
+    /** Stops sending data to a member, without closing its connection. A previously silenced member resumes. */
     public void silence(NodeId member) {
         silenced = member;
     }

@@ -15,7 +15,7 @@ public record SimProducer(long fileBytes, long bytesMax, long bytesPerSecond, Op
     /** The failure reason that recipients get when the producer aborts. */
     public static final String ABORT_REASON = "the producer aborted";
 
-    /** Pauses the input for {@code nanos} once {@code atBytes} have been produced. */
+    /** Pauses the input for {@code nanos} before the chunk that contains the offset {@code atBytes}. */
     public record Stall(long atBytes, long nanos) {}
 
     /** Starts feeding the input to the transfer, one chunk at a time. */

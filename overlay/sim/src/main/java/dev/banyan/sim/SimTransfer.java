@@ -80,7 +80,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private int availableChunks;
     /** At the source, a requested page of chunk digests whose chunks are not all available yet; -1 if none. */
     private int awaitedPage = -1;
-    /** Whether the file is open, so that it is known which existing data the disk has, or may have. */
+    /** Whether the disk has been checked for existing data. Until then, the core may send only {@code PureRelay}. */
     private boolean diskChecked;
     /** Whether a complete file exists at the destination, and its chunks compared so far match the incoming file. */
     private boolean comparing;
@@ -221,7 +221,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 || frame instanceof BulkFrame.Decline;
     }
 
-    /** Like {@link #batch}, but the decision waits for another kind of call, or at most {@link #GOSSIP_DELAY_NANOS}. */
+    /** Like {@link #batch}, but the decision waits for a non-gossip call, at most {@link #GOSSIP_DELAY_NANOS}. */
     private void batchGossip(TransferCore.Call call) {
         long dueNanos = Math.min(nextWakeNanos(), shell.now() + GOSSIP_DELAY_NANOS);
         execute(core.batch(shell.now(), call));
@@ -258,6 +258,7 @@ public final class SimTransfer implements SimLinks.Owner {
         }
     }
 
+    /** Registers a bulk link that has opened, replacing any other link to the same peer. */
     void opened(long link, NodeId peer, LinkRole role) {
         closeLinksTo(peer, "replaced");
         BulkLink bulk = new BulkLink(link, ++lastLinkNumber, peer);
@@ -523,8 +524,8 @@ public final class SimTransfer implements SimLinks.Owner {
         }
 
         /**
-         * Reports the chunks found on disk to the core, including any that a peer has sent meanwhile. Stops comparing
-         * with the existing file unless all {@code comparedCount} chunks matched.
+         * Reports the chunks found on disk to the core, even those that have meanwhile arrived from a peer. Stops
+         * comparing with the existing file unless all {@code comparedCount} chunks matched.
          */
         private void reportFoundChunks(BitSet chunks, int comparedCount) {
             if (!(core.memberState() instanceof MemberState.Failed)) {

@@ -91,7 +91,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     private final long lowWaterBytes;
 
     private final TreeMap<NodeId, Long> pendingLinkByPeer = new TreeMap<>();
-    /** The tree links. There are few, so each message uses a linear search. */
+    /** The tree links. There are few, so a linear search suffices, even though every message needs one. */
     private final List<TreeLink> links = new ArrayList<>(4);
 
     /**

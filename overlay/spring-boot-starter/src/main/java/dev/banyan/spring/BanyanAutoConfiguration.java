@@ -46,7 +46,7 @@ public final class BanyanAutoConfiguration {
             return new SubscriptionDrain(context);
         }
 
-        /** The node closes only after the beans that use it, the web server and all other lifecycle beans stop. */
+        /** The node closes only after its dependent beans and all lifecycle beans (such as the web server) stop. */
         @Bean(destroyMethod = "close")
         @Lazy(false)
         Overlay banyanOverlay(OverlaySettings settings) {

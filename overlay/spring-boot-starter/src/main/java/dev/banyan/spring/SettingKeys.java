@@ -58,7 +58,7 @@ final class SettingKeys {
         Stream.of(Switches.ENABLED, Switches.AUTO_JOIN, AutoJoin.TIMEOUT_KEY)
                 .forEach(name -> addIfAbsent(new SettingKey(ConfigUtil.splitPath(name), Kind.STARTER)));
         // The first definition of a key wins. NodeConfig.allKeys() adds the advanced settings. It is read last,
-        // because it includes system properties, which can misspell a key or change its type.
+        // first without and then with its system properties, because these can misspell a key or change its type.
         Config defaults = ConfigFactory.defaultReferenceUnresolved(ApplicationLoader.ofLibrary())
                 .resolve();
         collect(List.of(ROOT, PEKKO), defaults.getObject(PEKKO), false);

@@ -192,7 +192,7 @@ final class SettingsBinder {
         try {
             return environment.resolveRequiredPlaceholders(value.toString());
         } catch (IllegalArgumentException e) {
-            // Spring's message quotes the whole value.
+            // Drop Spring's exception: its message quotes the whole value, which may be a secret.
             throw invalid(key, setting, "has a ${...} placeholder that cannot be resolved");
         }
     }

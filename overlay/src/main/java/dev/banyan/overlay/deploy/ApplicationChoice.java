@@ -169,7 +169,8 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
      * Checks that a rollback to a version is possible, and returns any warnings. A rollback is refused if an image of
      * the version has expired, which can happen once the version is no longer retained.
      *
-     * @param isConfirmed whether the user accepts switching the files even if no hook restarts the service
+     * @param isConfirmed whether to allow the rollback even if it only switches the files, without restarting the
+     *     service
      */
     List<String> checkRollback(Content target, boolean isConfirmed) {
         for (Application.Image image : target.application().images()) {

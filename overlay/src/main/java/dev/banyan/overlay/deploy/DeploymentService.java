@@ -115,7 +115,7 @@ public final class DeploymentService {
                 .withFlagIf(Report.Flag.APPLICATIONS, true);
     }
 
-    /** Once attached to the tree, starts applying deployments. A deployer also takes over driverless rollouts. */
+    /** Starts to apply deployments and take over driverless rollouts. Stored records wait for {@code attached}. */
     public void start(CompletionStage<?> attached) {
         followers.start(attached);
         rollouts.watch(attached);

@@ -134,6 +134,7 @@ record DeploymentsView(
         }
     }
 
+    /** Infers the environment if neither the name nor this view specifies it, and fails if there are several. */
     private DeploymentKey keyToChange(String name) {
         rejectImageName(name);
         if (name.contains("/")) {

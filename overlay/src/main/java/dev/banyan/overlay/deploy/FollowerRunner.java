@@ -126,7 +126,7 @@ final class FollowerRunner implements Follower.Actions {
         }
     }
 
-    /** Deletes the copies that were never activated, such as a deployer's, once the name has been removed. */
+    /** Deletes the versions if the name has been removed from all environments and none of them is active here. */
     private void deleteIfRemoved() {
         Collection<Ledger> ledgers = context.trusted(name).values();
         if (!ledgers.isEmpty()
@@ -289,7 +289,7 @@ final class FollowerRunner implements Follower.Actions {
         });
     }
 
-    /** Whether the member has installed this version, or has another while the head is a rollback or is aborted. */
+    /** Whether the member has installed this version, or must return to it from another because the head reverts. */
     private boolean isFallback(Content content) {
         Follower.Stored state = follower.stored();
         return state.installed()
@@ -420,7 +420,7 @@ final class FollowerRunner implements Follower.Actions {
         storeIfChanged();
     }
 
-    /** @param evenIfCurrent false to delete only copies that were stored but never activated, such as a deployer's */
+    /** @param evenIfCurrent false to delete the versions only if none is active, as on a deployer that is no target */
     private void delete(boolean evenIfCurrent) {
         try {
             if (groupConflict.isEmpty()) {

@@ -42,7 +42,7 @@ final class Followers {
     /** The wait before acting on stored records, so that the neighbours have time to replace outdated ones. */
     private static final Duration STARTUP_DELAY = Duration.ofSeconds(2);
 
-    /** How often symbolic links and versions are checked for drift. File contents are verified only on request. */
+    /** How often to check for drift, retry after errors and renew signatures. Files are verified only on request. */
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     private final DeployContext context;
@@ -66,7 +66,7 @@ final class Followers {
 
     /**
      * Starts to follow deployments: at once if there are no stored records, otherwise {@link #STARTUP_DELAY} after the
-     * member has a position in the tree and its damaged records have been replaced.
+     * member has attached to the tree and any damaged records have been replaced (or the wait for that has timed out).
      */
     void start(CompletionStage<?> attached) {
         context.records().listen(context.group(), recordListener);
@@ -92,7 +92,7 @@ final class Followers {
         return context.records().trustedNames(context.group());
     }
 
-    /** Reevaluates all names, after the labels or the receive directory have changed. */
+    /** Reevaluates all names. Called at the start, and after the labels or the receive directory have changed. */
     void updateAll() {
         deployedNames().forEach(this::scheduleUpdate);
     }
@@ -229,7 +229,7 @@ final class Followers {
                         Set.of());
     }
 
-    /** Returns this member's own need for a version that another member has requested. */
+    /** Returns this member's own need for a version that any member has requested. */
     SupplyPlan.Demand demand(DeployMessages.Want want) {
         FollowerRunner runner = runners.get(want.name());
         SupplyPlan.Demand demand = runner == null ? SupplyPlan.Demand.NONE : runner.demand(want.content());

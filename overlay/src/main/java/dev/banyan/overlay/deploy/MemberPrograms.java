@@ -251,7 +251,7 @@ final class MemberPrograms {
         });
     }
 
-    /** @param done receives the result, and whether it is certain: false after a signal, or without an exit code */
+    /** @param done receives the result, and whether it is certain: false if the hook was killed or gave no exit code */
     void migrate(Intent intent, String previousVersion, BiConsumer<Follower.Result, Boolean> done) {
         Content version = intent.desired();
         Map<String, String> variables = variables(version, previousVersion, false);

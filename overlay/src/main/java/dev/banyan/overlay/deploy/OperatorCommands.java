@@ -63,7 +63,7 @@ final class OperatorCommands {
     private final PatchBases bases;
     private final RemoteRequests remote;
 
-    /** The ID of the generation that a command has started or continued, and the warnings for the operator. */
+    /** The ID of the generation that a command has created or acted on, and the warnings for the operator. */
     record Started(String generation, List<String> notes) {}
 
     /**
@@ -368,6 +368,7 @@ final class OperatorCommands {
         });
     }
 
+    /** Surveys the members, checks that the caller may change the deployment, and then applies the command. */
     CompletableFuture<Started> execute(CommandCall call, Function<Commands, Generation> command) {
         return remote.executeOnce(
                 call,
@@ -384,6 +385,7 @@ final class OperatorCommands {
         commands.requireAuthorised();
     }
 
+    /** Applies the command on the {@code DeployThread}, and records the resulting generation if it differs. */
     private CompletableFuture<Generation> execute(
             CommandCall call, Survey survey, Function<Commands, Generation> command) {
         DeploymentKey key = call.key();
@@ -397,7 +399,7 @@ final class OperatorCommands {
         });
     }
 
-    /** Starts or continues a rollback. Fails if its version is not pinned and no responding member has it. */
+    /** Aborts a rollout, or starts or continues a rollback. Fails if no holder of an unpinned version responds. */
     CompletableFuture<Started> rollback(CommandCall call, RollbackOptions options) {
         DeploymentKey key = call.key();
         Rollback.Request request = new Rollback.Request(

@@ -20,11 +20,12 @@ import java.util.TreeMap;
 /** For each option that {@code given} omits, supplies the value of the last deployment in the ledger. */
 record OptionInheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
     /**
-     * Returns the given selector, or else the last deployment's selector.
+     * Returns the given selector, or else the head's selector; empty (all members) if there is no head.
      *
      * @param allowedSelector the selector of the members that the client may affect; empty for all
      * @param hasOtherEnvironments whether the name is or was deployed in another environment
-     * @throws OverlayException if the selector is omitted and the history makes its value ambiguous
+     * @throws OverlayException if the selector is omitted and the history is ambiguous, or if it is omitted for a new
+     *     environment and {@code allowedSelector} is empty
      */
     String selector(String allowedSelector, boolean hasOtherEnvironments) {
         if (given.isSet(Option.SELECTOR)) {

@@ -77,8 +77,9 @@ final class RemoteRequests {
     }
 
     /**
-     * Queues the request or renews its position. Throws {@link DeploymentBusyException} if a rollout is running or
-     * another request is ahead. Call it only from a command passed to {@link #executeOnce}, which dequeues the request.
+     * Queues the request or renews its position. Throws {@link DeploymentBusyException} if a rollout is advancing or
+     * another request is ahead. Call it only from a command passed to {@link #executeOnce}, which dequeues the request
+     * when the command ends in any other way.
      */
     synchronized void requireTurn(CommandCall call) {
         DeploymentKey key = call.key();

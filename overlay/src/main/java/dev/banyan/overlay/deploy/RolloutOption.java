@@ -6,12 +6,13 @@ import dev.banyan.overlay.deploy.core.Strategy;
 import java.time.Duration;
 
 /**
- * The rollout options, as shared by the command line, the project file, the admin API and {@code Inheritance}.
+ * The rollout options, as shared by the command line, the project file, the admin API and {@link OptionInheritance}.
  * Values are numbers: milliseconds for a time, and 0 or 1 for a flag or a choice. {@link DeployOptions} has their
  * defaults and checks their ranges.
  *
- * <p>A new option needs a constant here, and a constant and accessors in {@code DeployOptions}. The rollout logic reads it with
- * {@link Strategy#extension}, which returns 0 for generations that predate the option, so 0 must mean the behaviour without the option.
+ * <p>A new option needs a constant here, one of the same name in {@code DeployOptions.Option}, and accessors in {@code
+ * DeployOptions}. The rollout logic reads it with {@link Strategy#extension}, which returns 0 for generations that
+ * predate the option, so 0 must mean the behaviour without the option.
  */
 public enum RolloutOption {
     CANARY("canary", "canary", Type.COUNT, "Activate this many members first, and continue only if they are healthy."),
@@ -72,9 +73,9 @@ public enum RolloutOption {
         PERCENT,
         TIME,
         FLAG,
-        /** {@code auto} or {@code manual}. */
+        /** {@code auto} (0) or {@code manual} (1). */
         MODE,
-        /** {@code rollback} or {@code pause}. */
+        /** {@code rollback} (0) or {@code pause} (1). */
         ACTION
     }
 
@@ -86,7 +87,7 @@ public enum RolloutOption {
 
     public final Type type;
 
-    /** The help text, as a format string; empty if the option has no command-line option of its own. */
+    /** The help text, as a format string; empty if this constant shares the command-line option of another. */
     public final String help;
 
     RolloutOption(String key, String field, Type type, String help) {

@@ -90,7 +90,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         return session;
     }
 
-    /** Completes, on the event loop, when this node first has a position in the tree. */
+    /** Completes, on the event loop, when this node first has a position in the tree; fails if it leaves earlier. */
     public CompletionStage<Done> placed() {
         return placed;
     }
@@ -168,7 +168,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         }
     }
 
-    /** Ends the membership without waiting for its sessions to end, and fails the requests that are still pending. */
+    /** Ends the membership at once, whether or not its sessions have ended, and fails the pending requests. */
     public void abandon() {
         left = true;
         session.abandon();

@@ -352,7 +352,7 @@ public final class GroupSession<F extends GroupFeatures> {
         }
     }
 
-    /** Fails the requests that are still pending. */
+    /** Completes {@link GroupContext#ended}, on which the features fail their pending requests. */
     void abandon() {
         endReason.complete(failed ? GroupContext.INTERRUPTED : GroupContext.LEFT + "; join it again");
     }

@@ -18,7 +18,7 @@ import java.util.SortedMap;
  *
  * @param fanOut maximum number of children; 0 to 1024
  * @param rootPreference the member with the highest value becomes the root
- * @param metered whether the link to the parent always stays in idle mode, with far less frequent keep-alives
+ * @param metered whether to save traffic, as by keeping the link to the parent in idle mode, with rare keep-alives
  * @param builder the algorithm that finds nearby members
  * @param coordinator the settings of the transfer coordinator
  * @param live the settings of the message streams of topics
@@ -29,8 +29,8 @@ import java.util.SortedMap;
  * @param eventBuffer the number of events that are buffered for a slow consumer
  * @param settleTime how long a node that knows no other member waits before it forms a tree alone
  * @param surveyTimeout how long a survey waits for the last response
- * @param rebuildBufferMessages the number of actor messages that are buffered while the ActorSystem is replaced
- * @param controlBytesMax maximum size of a tree or transfer message on a link
+ * @param rebuildBufferMessages the number of actor messages buffered during a rejoin or a change of ActorSystem
+ * @param controlBytesMax maximum size of a tree, transfer or state message on a link
  */
 public record GroupSettings(
         int fanOut,

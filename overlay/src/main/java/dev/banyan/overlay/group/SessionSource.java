@@ -4,7 +4,7 @@ import dev.banyan.overlay.group.membership.ControlSystem;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Provides what a node needs to rejoin a group after an internal error. A session is one membership of the node in the group. */
+/** Provides what a node needs to rejoin a group, in a new {@link GroupSession}, after an internal error. */
 public interface SessionSource {
     /**
      * Returns the node's identity and services for the next session. The incarnation is new, so that other members

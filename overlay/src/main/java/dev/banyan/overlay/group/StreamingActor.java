@@ -15,7 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * Passes commands from the application and the tree builder to a {@link GroupLoop}, and runs on that loop ({@link
- * LoopDispatcher}). The group fails if this actor or the tree builder stops, except while the ActorSystem is replaced.
+ * LoopDispatcher}). The session fails if this actor or the tree builder stops, except while the ActorSystem is
+ * replaced.
  */
 final class StreamingActor extends AbstractBehavior<GroupCommand> {
     private final GroupLoop<?> group;

@@ -89,8 +89,8 @@ final class TreePorts {
     }
 
     /**
-     * Returns empty for an unreadable slot request. The link is then refused, and the peer asks again over the control
-     * channel.
+     * Decodes the request for a child slot that came with a link; empty if there is none or it is unreadable. In the
+     * latter case, the link is refused, and the peer asks again over the control channel.
      */
     private Optional<TreeMessage> decodeRequest(String request) {
         if (request.isEmpty()) {
@@ -218,7 +218,7 @@ final class TreePorts {
     /**
      * Processes the payload of a frame. Broadcast and root-bound ("wide") frames are relayed without being decoded.
      *
-     * @return whether this version of Banyan knows the type of the message
+     * @return false if this version of Banyan does not understand the message, even if it has relayed it
      * @throws IOException if the message is malformed
      */
     boolean received(int linkNumber, int type, byte[] bytes) throws IOException {

@@ -47,7 +47,7 @@ final class CertificateRenewal {
         return renewal.flatMap(it -> it.status(tls.orElseThrow().signer().certificate()));
     }
 
-    /** Renews and reloads the certificate if due; otherwise sends the issuer the declaration if it changed. Blocks. */
+    /** Renews and reloads the certificate if due, or else sends the issuer a changed {@link Declaration}. Blocks. */
     void renewIfDue(NodeCredentials credentials) {
         if (renewal.isPresent()
                 && renewal.get()

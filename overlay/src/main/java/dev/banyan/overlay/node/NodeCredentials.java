@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * @param renewal renews the certificate at the issuer, the node that signs certificates; empty without a state
  *     directory
- * @param enrolment serves requests for certificates; empty unless the node is the issuer
+ * @param enrolment serves requests for certificates; empty unless the node starts as the issuer
  */
 record NodeCredentials(
         NodeTls tls, CertificateWatch watch, Optional<Renewal> renewal, Optional<EnrolmentPort> enrolment) {

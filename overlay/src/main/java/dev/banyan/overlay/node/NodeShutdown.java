@@ -29,7 +29,10 @@ import org.slf4j.LoggerFactory;
 
 /** Stops the components of a node once, in order. Thread-safe. The stop methods block, so event loops must not call them. */
 final class NodeShutdown {
-    /** The maximum wait for pending disk work. Files left open stay locked against later nodes in this process. */
+    /**
+     * The maximum wait for each cleanup step that may involve disk work. Files left open stay locked against later
+     * nodes in this process.
+     */
     static final Duration DISK_WORK_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(OverlayNode.class);
@@ -69,7 +72,7 @@ final class NodeShutdown {
     }
 
     /**
-     * Leaves the groups and the cluster. If another thread is stopping the node, waits for that thread.
+     * Leaves the groups and the cluster, and stops the node. If another thread is stopping it, waits for that thread.
      *
      * @param failure the failure that {@link #ended} reports; null if the application closes the node
      */
@@ -119,7 +122,7 @@ final class NodeShutdown {
         }
     }
 
-    /** Stops without notifying other nodes. */
+    /** Stops without notifying other nodes. Returns at once if a stop has already begun. */
     void crash() {
         if (!begun.compareAndSet(false, true)) {
             return;

@@ -98,6 +98,7 @@ final class NodeStartup {
         stateDirectory.ifPresent(StateDirectory::close);
     }
 
+    /** The last step: constructs the node and starts its work. On failure, stops it and {@code control}. */
     private static OverlayNode start(
             NodeSettings settings,
             Optional<NodeCredentials> credentials,

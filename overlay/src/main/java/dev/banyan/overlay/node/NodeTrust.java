@@ -171,7 +171,7 @@ public final class NodeTrust {
         exchange.visit(address);
     }
 
-    /** Renews and reloads certificates and pulls records, each only if due. Call periodically; does not block. */
+    /** Starts a maintenance run, and keeps an edge node's standby links open. Call periodically; does not block. */
     void maintain(Executor blockingExecutor, MailService mail) {
         if (wiring.settings().edge().isEdge() && !stopped) {
             // Run as a separate task, so that this is not delayed by a renewal that waits for an unreachable issuer.
@@ -180,6 +180,7 @@ public final class NodeTrust {
         wiring.credentials().ifPresent(credentials -> startMaintenance(credentials, blockingExecutor));
     }
 
+    /** One run: renews and reloads certificates, does the issuer's work and pulls records, as due. Blocks. */
     private void maintain(NodeCredentials credentials) {
         renewal.renewIfDue(credentials);
         if (stopped) {
@@ -218,7 +219,7 @@ public final class NodeTrust {
         return maintenanceRun;
     }
 
-    /** Call after {@link #stopMaintenance}. */
+    /** Stops the record service. If maintenance has started, call {@link #stopMaintenance} first. */
     void stop() {
         records.stop();
     }

@@ -229,7 +229,7 @@ public final class OverlayNode implements Overlay {
     }
 
     /**
-     * Records and returns a new incarnation, the increasing number that distinguishes runs of this node. Without a
+     * Records and returns a new incarnation, the number that increases with each restart or rejoin. Without a
      * state directory, the number comes from the wall clock, which must not be set back by more than the downtime.
      * Calls must not overlap.
      */
@@ -262,7 +262,7 @@ public final class OverlayNode implements Overlay {
         return NodeStartup.start(config, enrolment, System.getenv(), UnaryOperator.identity());
     }
 
-    /** Joins the cluster in the background, and resumes the work of an earlier run. Called once, after construction. */
+    /** Fetches missed revocations (blocking), starts to join the cluster and resumes earlier work. Called once. */
     void begin() {
         trust.exchange().catchUp();
         control.join(new ControlPlane.Node(

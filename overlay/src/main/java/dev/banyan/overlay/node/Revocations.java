@@ -64,7 +64,8 @@ public final class Revocations {
      * Stores and enforces a signed revocation, and delivers it to all known nodes that have not confirmed it.
      * Call this method repeatedly to follow the progress.
      *
-     * @return fails with an {@link OverlayException} if the record is not a revocation by a trusted CA
+     * @return fails with an {@link OverlayException} if the record is not a revocation by a trusted CA, or revokes this
+     *     node
      */
     public CompletionStage<Spread> revoke(DurableRecord record) {
         Revocation revocation = RecordSignatures.revocationIn(record).orElse(null);
@@ -132,7 +133,7 @@ public final class Revocations {
                 && group.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(revocation.name()));
     }
 
-    /** Records that the peer has stored each revocation whose stamp matches {@code which}. */
+    /** Records that the peer has stored each revocation whose stamp matches {@code isHeld}. */
     void recordConfirmations(String peer, Predicate<RecordStamp> which) {
         synchronized (sweeps) {
             sweeps.values().forEach(sweep -> sweep.onPeerHolds(peer, which));

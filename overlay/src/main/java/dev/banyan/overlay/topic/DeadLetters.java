@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Publishes the messages that exceed the {@link DeliveryLimit} of a durable subscription to its dead-letter topic. Any thread. */
+/**
+ * Publishes undecodable messages, and those that exceed a {@link DeliveryLimit}, to a dead-letter topic. Any thread.
+ */
 final class DeadLetters {
     /** A message as it was published. */
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed

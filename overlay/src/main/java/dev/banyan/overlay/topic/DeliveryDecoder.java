@@ -163,7 +163,7 @@ final class DeliveryDecoder<T> {
         return next;
     }
 
-    /** Reads the stream's next message. Returns null if that message is skipped, or the input is exhausted. */
+    /** Returns the stream's next message or gap, or null if the message is skipped or the input is exhausted. */
     private @Nullable Delivery<T> read(StreamState state) {
         MessageReader reader = state.reader;
         int before = reader.consumedBytes();

@@ -183,9 +183,9 @@ final class DeliveryLimiter<T> {
     }
 
     /**
-     * Ends the deliveries.
+     * Ends the deliveries. An attempt that is recorded, but not yet delivered, is retracted.
      *
-     * @param skippedByApplication whether the application has chosen not to process the delivered message, so that the attempt does not count
+     * @param skippedByApplication whether to also retract the attempt of a delivered, unacknowledged message
      */
     synchronized void stop(boolean skippedByApplication) {
         stopped = true;

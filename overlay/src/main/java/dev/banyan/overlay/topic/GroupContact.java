@@ -4,7 +4,7 @@ package dev.banyan.overlay.topic;
 public enum GroupContact {
     /** The node has met another member, or has no seed but itself. */
     ESTABLISHED,
-    /** The node is still looking for another member. */
+    /** The node is still looking for another member, or is still discovering the topic stores at its first parent. */
     AWAITED,
     /** The node has left the group without having met another member. */
     MISSED

@@ -80,7 +80,7 @@ final class ListenerSubscription<T> implements Subscription {
         };
     }
 
-    /** Runs or schedules {@link #deliverAvailable}. Called by the event loop, or by a thread that cancels. */
+    /** Runs or schedules {@link #deliverAvailable}. Any thread. */
     private void wake() {
         if (inEventLoop) {
             synchronized (reader) {

@@ -260,12 +260,12 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** The timeout for an acknowledgement. */
+    /** The timeout for an acknowledgement. A blocking publisher also waits this long for room in the buffer. */
     Duration timeout() {
         return timeout;
     }
 
-    /** Runs the task when the publisher has stopped. */
+    /** Runs the task, under the lock, when the publisher has stopped. */
     void whenStopped(Runnable task) {
         synchronized (lock) {
             if (stopReason.isPresent()) {
@@ -419,7 +419,7 @@ final class LivePublisher<T> implements Publisher<T> {
         });
     }
 
-    /** Completes receipts whose delivery is decided, or lets them wait for the stored copies. Under the lock. */
+    /** Fails or completes receipts according to a verdict, or lets them wait for the stored copies. Under the lock. */
     private void settle(List<PendingReceipts.Pending> waiting, Verdict delivery) {
         if (delivery.problem().isPresent()) {
             String problem = delivery.problem().get();

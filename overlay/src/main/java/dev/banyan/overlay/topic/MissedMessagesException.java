@@ -5,7 +5,7 @@ import dev.banyan.overlay.OverlayException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Thrown when a subscription that has no gap listener misses messages. */
+/** Thrown when a subscription that has no gap listener has missed messages, or may have. */
 final class MissedMessagesException extends OverlayException {
     private static final Logger LOG = LoggerFactory.getLogger(MissedMessagesException.class);
     private static final long serialVersionUID = 1;

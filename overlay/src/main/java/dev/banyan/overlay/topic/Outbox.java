@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Buffers a publisher's messages until they are in the stream's log. As in Nagle's algorithm, a single message is sent
- * at once, and those that arrive while a batch is in flight form the next batch. If the log is also slow to accept
- * batches, the outbox <em>gathers</em>: it delays the next batch briefly, because waking a node and its subtree costs
- * more than handling the messages. Not thread-safe.
+ * at once, and those that arrive while a batch is in flight (taken, but not yet in the log) form the next batch. If the
+ * log is also slow to accept batches, the outbox <em>gathers</em>: it delays the next batch briefly, because waking a
+ * node and its subtree costs more than handling the messages. Not thread-safe.
  */
 final class Outbox {
 
@@ -72,7 +72,7 @@ final class Outbox {
         return bufferedBytes() == 0 || bufferedBytes() + messageBytes <= limitBytes;
     }
 
-    /** Whether enough room is free to wake the callers that wait for it. */
+    /** Whether at least half of the capacity is free. Callers that wait for room are woken only then. */
     boolean isHalfEmpty() {
         return bufferedBytes() <= limitBytes / 2;
     }

@@ -48,6 +48,7 @@ final class PendingReceipts {
         return taken;
     }
 
+    /** Removes all receipts, and returns those not timed out. */
     List<Pending> takeAll() {
         return take(_ -> true);
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the selected recipients of a publisher whether they subscribe, and responds for this node. The query is needed
- * because acknowledgements travel up the tree as counts, which do not say who subscribes. Any thread.
+ * because the engine's reports only count the members, and do not say which ones subscribe. Any thread.
  */
 final class SubscriberSurvey {
     private static final String QUERY_TOPIC = QueryService.RESERVED_PREFIX + "subscribers";

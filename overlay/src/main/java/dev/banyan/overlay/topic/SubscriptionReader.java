@@ -182,12 +182,12 @@ final class SubscriptionReader<T> {
         Optional.ofNullable(limiter).ifPresent(currentLimiter -> currentLimiter.stop(orderly));
     }
 
-    /** Whether a failed delivery is repeated, which applies to messages under a {@link DeliveryLimit}. */
+    /** Whether {@link #retry} may be called for a failed delivery: it is a message under a {@link DeliveryLimit}. */
     boolean canRetry(Delivery<T> delivery) {
         return limiter != null && delivery instanceof Delivery.Message<T>;
     }
 
-    /** Repeats the last delivery, if {@link #canRetry} allows it. */
+    /** Repeats the last message, or dead-letters it if no attempts remain. Call only if {@link #canRetry} is true. */
     void retry() {
         Objects.requireNonNull(limiter).retry();
     }

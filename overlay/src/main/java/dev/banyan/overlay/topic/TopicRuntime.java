@@ -27,7 +27,7 @@ record TopicRuntime(
         Runnable after(Duration delay, Runnable task);
     }
 
-    /** The clocks of this machine, and threads that all topics of this JVM share. */
+    /** Returns a runtime with the system's wall clock, and with threads that all topics of this JVM share. */
     static TopicRuntime of(LongSupplier nanoClock) {
         return new TopicRuntime(
                 TopicRuntime::micros, nanoClock, TopicRuntime::after, ListenerThreads.POOL, ListenerThreads.POOL);

@@ -21,7 +21,7 @@ import java.time.Duration;
  * @param unfinishedLimitBytes a subscription's memory for reassembling fragmented messages; at least {@code messageBytesMax}
  * @param messageBytesMax the maximum length of a published message, including its headers and framing
  * @param receiptLimit the maximum number of pending receipts per publisher
- * @param lostLimit the maximum number of lost publishers that a subscription remembers
+ * @param lostLimit the maximum number of lost publishers, and of ended signed streams, that a subscription remembers
  * @param retain how long a closed publisher's messages remain available
  */
 public record TopicSettings(

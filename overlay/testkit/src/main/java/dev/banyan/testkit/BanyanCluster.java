@@ -38,8 +38,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * </pre>
  *
  * <p>In an instance field, the extension starts new nodes for each test. In a static field, or with {@code Lifecycle.PER_CLASS}, all tests
- * of the class share the nodes and their faults. Methods that take a name throw {@link IllegalArgumentException} if there is no such node,
- * and {@link IllegalStateException} if the cluster is not running.
+ * of the class share the nodes and their faults. Methods that look up a node by name throw {@link
+ * IllegalArgumentException} if there is no such node, and {@link IllegalStateException} if the cluster is not running.
  */
 public final class BanyanCluster
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, AutoCloseable {

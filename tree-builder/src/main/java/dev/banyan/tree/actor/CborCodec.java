@@ -120,7 +120,7 @@ public final class CborCodec<T> {
     /**
      * Decodes a message. Unknown trailing components of a record are skipped; missing ones must be optional.
      *
-     * @throws UnknownKindException if the message, or a value in it, has a type name that the schema does not list for
+     * @throws UnknownKindException if the message, or a value in it, has a wire name that the schema does not list for
      *     the expected type
      * @throws IOException if the bytes are not a valid message
      */

@@ -31,7 +31,7 @@ import java.util.List;
 public final class TreeJacksonModule extends SimpleModule {
     private static final long serialVersionUID = 1;
 
-    /** The record types that are encoded without a type name: the components of messages, and their envelope. */
+    /** The record types that are encoded without a wire name: the components of messages, and their envelope. */
     private static final List<Class<?>> UNNAMED_TYPES = List.of(
             NodeId.class,
             Member.class,

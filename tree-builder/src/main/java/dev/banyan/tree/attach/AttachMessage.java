@@ -24,7 +24,7 @@ public sealed interface AttachMessage extends TreeMessage {
         NOT_ATTACHED,
         /** The refusing node takes no children at all. */
         NO_SLOTS,
-        /** The refusing node or one of its children is moving, or all its slots are reserved for nodes that have not dialled. */
+        /** The refusing node is moving, a handover has timed out, or all slots are reserved for nodes yet to dial. */
         MOVING,
         /** The refusing node is leaving the group. */
         LEAVING,
@@ -142,7 +142,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** Responds that the sender has no free slot, and lists its children, those nearest to the sender first. */
+    /** Responds that the sender has no free slot, and lists its children in ordinary slots, nearest to it first. */
     record AttachRedirected(long sequence, Position position, List<ChildHint> children) implements AttachMessage {
         public AttachRedirected {
             children = List.copyOf(children);
@@ -316,7 +316,7 @@ public sealed interface AttachMessage extends TreeMessage {
 
     /**
      * The sender is leaving the group, so its children follow the failover plan at once. {@code root} says whether the
-     * sender is the root.
+     * sender is the root; receivers ignore it.
      */
     record Leaving(boolean root) implements AttachMessage {
         @Override

@@ -7,7 +7,7 @@ import java.time.Duration;
 /**
  * The settings in {@code banyan.tree.attach}. The comments in {@link #from} give the reasons for the defaults.
  *
- * @param orphanSlots the child slots kept for orphans (nodes that lost their parent) and displacements; ignored below a fan-out of 3
+ * @param orphanSlots the child slots kept for orphans and displacements; ignored below a fan-out of 3
  * @param outboundSlots the maximum number of children, in addition to the fan-out, that accept no connections or cannot
  *     reach any member with a free slot
  * @param natSlots the maximum number of children behind NAT in another network, in addition to the fan-out and the
@@ -19,8 +19,9 @@ import java.time.Duration;
  * @param orphanGrace the time that a member may be without a path to the root before it is evicted from the roster.
  *     Also the time for which the descendants of an orphan wait for it to find a parent
  * @param requestTimeout the timeout of an attach request; the timeout is extended to four round trips if that is longer
- * @param probeTimeout the minimum time to wait for responses to probes
- * @param claimAfter the search time after which the oldest reachable member may declare itself root
+ * @param probeTimeout the time to wait for responses to probes; an orphan waits less once it has found a free slot
+ * @param claimAfter the search time after which the oldest reachable member may declare itself root. Also the delay
+ *     before a node first uses the {@link LastResort}
  * @param improveMargin the fraction of the delay from the root that a voluntary move must save
  * @param improveMinimum the minimum delay that a voluntary move must save
  * @param linkWeight the weight with which the delay of a member's own link is added to its delay from the root when
@@ -47,24 +48,25 @@ public record AttachSettings(
         boolean infersSites,
         IdleSettings idle) {
 
-    /** The time within which an accepted node must dial. About six times the longest round trip on Earth. */
+    /** The time in which a node must dial its new or former parent; about six times Earth's longest round trip. */
     public static final Duration RESERVATION_TIME = Duration.ofSeconds(2);
 
     /** The time in which a displaced child must vacate its slot. About eight times the longest round trip on Earth. */
     static final Duration HANDOVER_TIME = Duration.ofSeconds(3);
 
     /**
-     * The time between two searches for a better parent (looks); doubles after each unsuccessful look. In simulations of
-     * 128 members under churn (mean of 12 seeds), a message reaches 94.4 % of its receivers with an interval of 3 s,
-     * 93.8 % with 5 s and 93.9 % with 1.5 s.
+     * The initial time between two searches for a better parent (looks); doubles after each unsuccessful look. In
+     * simulations of 128 members under churn (mean of 12 seeds), a message reaches 94.4 % of its receivers with an
+     * interval of 3 s, 93.8 % with 5 s and 93.9 % with 1.5 s.
      */
     static final Duration IMPROVE_INTERVAL = Duration.ofSeconds(3);
 
-    /** The maximum number of concurrent probes. */
+    /** The maximum number of probes that a parent search has outstanding. */
     static final int PARALLEL_PROBES_MAX = 8;
 
     /**
-     * The maximum number of redirects in one look, which bounds the cost of a look in a large group. In simulations of
+     * The maximum number of redirects in one look, which bounds its cost in a large group. Also limits a round of
+     * {@link OutboundChoice}, and the redirects of which {@link ParentSearch} follows only one child. In simulations of
      * 2,048 members on a transit-stub graph, a limit of 16 gives a mean delay of 0.929 times that of the Compact Tree
      * algorithm, 2.06 parent changes per member, and 779 bytes of control traffic per member and second. With a limit
      * of 8, these figures are 0.966, 2.37 and 794.

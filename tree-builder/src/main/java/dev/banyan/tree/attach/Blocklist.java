@@ -3,7 +3,7 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.LinkedHashMap;
 
-/** A bounded set of peers that a parent search skips temporarily, because they refused, redirected or did not respond. */
+/** A bounded set of peers that a parent search skips for a time after a refusal, redirect, timeout or failed link. */
 final class Blocklist {
     private static final int BLOCKED_PER_CANDIDATE = 4;
 

@@ -86,7 +86,7 @@ final class CandidateTable {
         return k != null && k.isMeasured();
     }
 
-    /** Returns the round-trip time if it was measured within the last {@value #RECENT_NANOS} ns, and 0 otherwise. */
+    /** Returns the round-trip time if it was measured within {@link #RECENT_NANOS}, and 0 otherwise. */
     long recentRttNanos(NodeId node) {
         KnownPeer k = known.get(node);
         return k != null && context.now() - k.rttAtNanos < RECENT_NANOS ? k.rttNanos : 0;

@@ -10,7 +10,8 @@ import java.util.Optional;
  * Describes one child of a full node. A full node redirects attach requests to its children as candidate parents.
  *
  * @param rttNanos the round-trip time between the redirecting node and the child
- * @param freeSlots the child's free slots; this value and {@code coordinate} are from the child's last report
+ * @param freeSlots the child's free ordinary slots, including those kept for orphans; this value and {@code coordinate}
+ *     are from the child's last report
  * @param subtreeSize the number of members in the child's subtree, including the child
  * @param site the child's site; empty if the protocol version has no sites
  */

@@ -38,7 +38,7 @@ final class Children {
         /** The rate at which this node forwards the root's heartbeats to the child, as last announced to the child. */
         AttachMessage.Pace pace = IdleMode.FULL_RATE;
 
-        /** The time at which the child was last sent a heartbeat. */
+        /** When the child was last sent a heartbeat; {@link Long#MIN_VALUE} makes the next one due for it. */
         long heartbeatAtNanos = Long.MIN_VALUE;
 
         /** Until this time, heartbeats use the full rate because the child's subtree recently sent or received data. */

@@ -45,7 +45,10 @@ final class Improvement {
     private final AttachParts parts;
     private final AttachContext context;
 
-    /** Counted since the last change of parent. Starts below zero to allow the {@link #EXTRA_LOOKS_BEHIND_NAT}. */
+    /**
+     * The looks that have become due since the last change of parent, even if they were then skipped; {@link #tick} has
+     * two exceptions. Starts below zero to allow the {@link #EXTRA_LOOKS_BEHIND_NAT}.
+     */
     private int failedLooks;
 
     /** The number of looks that have become due on an idle link while the interval was at its maximum. */
@@ -91,7 +94,7 @@ final class Improvement {
         }
     }
 
-    /** Records that a slot at the given node is about to become free. The next look probes that node. */
+    /** Records that a slot at the given node is about to become free. Searches probe it, up to the next look. */
     void promised(NodeId node) {
         promised = node;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParentChoice {
     /**
-     * The maximum number of full peers that a joining node asks for their children after it has found a free slot. In
+     * After this many redirects in a round, a joining node that has found a free slot asks no more full peers. In
      * simulations with members in 242 cities and fan-outs 4 and 2, the 99th percentile of the join time is 3.6 to 5.3 s
      * with a limit of 6, and 2.4 to 4.2 s with 3. With 3, however, orphans choose positions that suffer more from the
      * next failure, and a message reaches 92.6 % instead of 93.8 % of 128 members under churn. The value 5 is a
@@ -167,8 +167,8 @@ final class ParentChoice {
     }
 
     /**
-     * As a last resort, selects a leaf edge node that does not respond to probes, in order to displace it. The leaf may be
-     * behind a firewall, so that no member can attach to it, but it can still dial this node.
+     * If no other choice is left, selects a leaf edge node that does not respond to probes, in order to displace it.
+     * The leaf may be behind a firewall, so that no member can attach to it, but it can still dial this node.
      */
     Optional<Choice> displaceSilentLeaf(
             Map<NodeId, List<ChildHint>> redirects,

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * to the best, and dials the peer that accepts. A {@link Goal} states which slots the search may take and when it gives up.
  */
 final class ParentSearch {
-    /** The initial delay before an unsuccessful search is retried. */
+    /** The initial delay after an unsuccessful round. Also how long a peer is skipped after a temporary refusal. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     /**
-     * How long looks skip a full peer whose children were no better as parents, in intervals between looks. A larger
+     * How long looks skip a full peer that has listed its children to a look, in intervals between looks. A larger
      * value makes looks explore more of the other full peers, but notice changes below this one later.
      */
     private static final double EXPLORED_INTERVALS = 2.0;
@@ -162,7 +162,7 @@ final class ParentSearch {
         return phase == Phase.REQUESTED || phase == Phase.DIALLING;
     }
 
-    /** Whether a request in flight displaces the given node, which will then attach below this node. */
+    /** Whether a request or dial in flight displaces the given node, which may then attach below this node. */
     boolean isDisplacing(NodeId node) {
         return isMoving() && node.equals(displaced);
     }

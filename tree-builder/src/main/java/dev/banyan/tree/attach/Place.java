@@ -42,7 +42,7 @@ final class Place {
      * In a simulation, the source of heartbeats. If set, it overrides {@link #beaconNumber} and {@link #beaconAtNanos}.
      */
     private @Nullable RootHeartbeatStream stream;
-    /** The heartbeat timeouts that occurred although the root was alive. */
+    /** This node's stalls, and the heartbeat timeouts that occurred under a live root. They lengthen the timeout. */
     private final FalseAlarms falseAlarms = new FalseAlarms();
 
     private boolean beaconTimedOut;

@@ -127,7 +127,7 @@ final class PlaceChanges {
     /**
      * Cancels the search because the parent has recovered before another parent was found. If a {@link
      * TreeEvent.Orphaned} event announced the loss of the parent, a {@link TreeEvent.ParentChanged} event announces the
-     * recovery.
+     * recovery. If the parent is leaving, a new search starts.
      */
     void parentRecovered(String reason) {
         Optional<Cause> cause = parts.search.goal().map(Goal::cause);
@@ -233,7 +233,7 @@ final class PlaceChanges {
         childGone(child, reason, false, false);
     }
 
-    /** Removes a child. {@link MembershipRecord} describes {@code gone} and {@code left}. */
+    /** Removes a child without closing its link. {@link MembershipRecord} describes {@code gone} and {@code left}. */
     void childGone(NodeId child, String reason, boolean gone, boolean left) {
         Child removed = parts.children.remove(child);
         if (removed == null) {

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param attached whether the node is the root, or has a parent and a recent root heartbeat
  * @param delayNanos the delay from the root along the tree. A metered node other than the root reports it with a fixed
  *     penalty added
- * @param freeSlots the slots available to nodes that join or move voluntarily
+ * @param freeSlots the slots available to nodes that join or move voluntarily. Only the kind of slot that the asking
+ *     peer needs (ordinary, outbound or NAT) is counted
  * @param freeOrphanSlots the slots available to orphans, including those counted in {@code freeSlots}
  * @param site the node's site; empty if the protocol version in use does not carry sites
  */

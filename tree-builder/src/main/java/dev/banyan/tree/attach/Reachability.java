@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An edge node may advertise a port that others cannot reach. It still receives attach requests over the connections
  * that it has opened, and reserves slots for children that never dial. As the root, it heads a tree that no node can
  * join. Nor can it displace a child, because that child must dial it. After {@link #MISSED_DIALS_MAX} expected dials
- * have not arrived, the node gives up its slots and its rank until it restarts or rejoins, and its parents give it a
- * slot for children that only dial out. Failures are not counted behind NAT, or once another node has connected to it.
+ * have not arrived, the node gives up its slots and its rank until it restarts or rejoins, and its parents give it an
+ * outbound slot if one is free. Missed dials are not counted behind NAT, or once another node has connected to this
+ * one.
  */
 final class Reachability {
     /** Missed incoming dials after which this node deems itself unreachable. One might only mean that a child died. */
@@ -28,7 +29,7 @@ final class Reachability {
 
     /**
      * The amount by which a member lowers its root preference if it is behind NAT or cannot merge its tree. It then
-     * ranks below every configurable preference, but above the members without slots.
+     * ranks below every configurable preference, but above the members that are penalised for a fan-out of 0.
      */
     private static final int DEMOTION = 5_000;
 
@@ -87,7 +88,7 @@ final class Reachability {
         }
     }
 
-    /** Records that {@code count} members were granted a slot and have not connected in time. */
+    /** Records that {@code count} expected children have not dialled in time. Steps down after too many misses. */
     void reservationsExpired(int count) {
         if (count == 0
                 || !context.id().isEdge()
@@ -125,7 +126,8 @@ final class Reachability {
     }
 
     /**
-     * Called on a root that has learned of a higher-ranked root, or has a message from a core node outside its tree.
+     * Called on a root that has learned of a higher-ranked root, or has a message from a core node outside its tree. An
+     * edge node lowers its rank if it hears of the same outsider again after {@link #MERGE_TIMEOUT}.
      *
      * @param member that root or core node
      * @param informant the source of the information. The informant is polled next, because it may be the only reachable member of

@@ -22,7 +22,7 @@ final class RootClaims {
     private long decisionNanos = Long.MAX_VALUE;
 
     private boolean decisionPostponed;
-    /** The probed root. {@link #heartbeatAtProbe} is the number of the last heartbeat received before the probe. */
+    /** The root that this node, as its successor, has last probed. */
     private @Nullable Member probedRoot;
 
     private long heartbeatAtProbe;
@@ -46,8 +46,8 @@ final class RootClaims {
     }
 
     /**
-     * Handles the loss of the root. If this node is the successor, it takes over immediately if the root is known to be
-     * dead. Otherwise it probes the root, and takes over if the probe times out.
+     * Handles the known or suspected loss of the root. If the root is known to be dead, the successor takes over
+     * immediately. Otherwise the successor probes the root, and takes over if the probe times out.
      */
     void rootLost(boolean rootIsDead) {
         Member root = place.root();
@@ -129,9 +129,9 @@ final class RootClaims {
     }
 
     /**
-     * Handles the root that a peer has named as its own. If this node outranks that root, it may replace it. Otherwise,
-     * if this node is a root, it tries to join the named root's tree. If it is not, and the named root outranks its own
-     * root, it notifies its own root; an edge node also schedules a move to the other tree.
+     * Handles the root that a peer has named as its own. This node may replace a root that it outranks. Otherwise, a
+     * root tries to join the named root's tree. Any other attached node notifies its own root if the named root ranks
+     * higher; an edge node then also schedules a move to the other tree.
      */
     void heardOfRoot(Member root, NodeId from) {
         if (from.equals(deadRoot)) {

@@ -192,6 +192,7 @@ final class RootDuty {
         extraPollTarget = member;
     }
 
+    /** Tells the member that this node is a root, and asks which root the member follows. */
     void askForRoot(NodeId to) {
         context.send(to, new AttachMessage.RootProbe(context.self));
     }

@@ -73,7 +73,7 @@ final class SearchPeers {
         return new ArrayList<>(candidates);
     }
 
-    /** Returns the oldest contact that has responded in this search. */
+    /** Returns the oldest contact that has responded in this search and has not stopped responding. */
     private Optional<NodeId> oldestResponsive() {
         return parts.rootDuty.contacts().stream()
                 .filter(contact -> parts.search.hasProbed(contact) && !parts.search.isSilent(contact))

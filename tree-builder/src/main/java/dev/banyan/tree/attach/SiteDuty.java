@@ -111,7 +111,7 @@ final class SiteDuty {
         }
     }
 
-    /** Suspends or resumes rounds. During a transfer, members do not move, and round-trip times reflect queueing. */
+    /** Pauses or resumes rounds. They pause during a transfer, when no member moves and queueing skews round trips. */
     void setPaused(boolean nowPaused) {
         paused = nowPaused;
         if (!paused && parts.place.isRoot() && nextRoundNanos != Long.MAX_VALUE) {

@@ -14,7 +14,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     /** The maximum number of descendants that a node tracks. Each tracked descendant takes about 200 bytes. */
     private static final int ROSTER_LIMIT = 200_000;
 
-    /** Multiplies the grace period of disconnected members while this node is short of CPU time and reports lag. */
+    /** Multiplies the grace period of disconnected members while this node is starved, as reports are then delayed. */
     private static final int STARVED_GRACE_FACTOR = 5;
 
     private final AttachContext context;

@@ -20,8 +20,8 @@
  *   <dt>Orphan, failover plan <dd>An orphan has lost its parent or must leave it. A parent's failover plan assigns each
  *       child a new parent, its target, in advance.
  *   <dt>Ordinary, outbound and NAT slots <dd>A slot is room for one child. Outbound and NAT slots, mainly for children
- *   that others cannot dial, have separate limits; see
- *       {@code Children.Slot}. Some ordinary slots may be kept free for orphans.
+ *       that others cannot dial, have separate limits; see {@code Children.Slot}. Some ordinary slots may be kept free
+ *       for orphans.
  *   <dt>Roster, attach number <dd>A node's list of its descendants, built from the {@link MembershipRecord}s that
  *       travel up the tree in reports. The attach number orders the records of one member.
  *   <dt>Successor <dd>The member that the root has designated to replace it.

@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * A sequence of delays that double up to a maximum. Immutable: the caller keeps the attempt number or the previous
- * delay, and adds any jitter. Arguments outside their ranges throw {@link IllegalArgumentException}.
+ * delay, and may apply {@link #jittered}. Arguments outside their ranges throw {@link IllegalArgumentException}.
  *
  * @param firstNanos the first delay; positive, and reduced to {@code maxNanos} if it is longer
  * @param maxNanos the longest delay; positive

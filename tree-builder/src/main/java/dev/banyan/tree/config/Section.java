@@ -265,8 +265,8 @@ public final class Section {
     }
 
     /**
-     * Returns an exception that names the key, the place where it was set, and the reason. Intended for checks that
-     * span several keys.
+     * Returns an exception that names the key, the place where it was set, and the reason. Intended for checks that the
+     * caller makes itself, such as those that span several keys.
      *
      * @param reason the allowed values, the actual value, and the remedy if it is not obvious
      */

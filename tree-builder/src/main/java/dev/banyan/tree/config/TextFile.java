@@ -69,7 +69,11 @@ public final class TextFile {
         return text;
     }
 
-    /** Replaces malformed input instead of rejecting it. Use this only for PEM files, whose data is ASCII but whose comments may have any encoding. */
+    /**
+     * Decodes text, replacing malformed bytes instead of rejecting them. Archives and mixed encodings are still
+     * rejected. Other classes should use this only for PEM files, whose data is ASCII but whose comments may have any
+     * encoding.
+     */
     public static String decodeLeniently(byte[] bytes) throws IOException {
         Charset charset = detectCharset(bytes);
         String text = new String(bytes, charset);

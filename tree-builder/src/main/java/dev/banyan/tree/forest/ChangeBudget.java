@@ -47,7 +47,7 @@ final class ChangeBudget {
         }
     }
 
-    /** Returns 1 if the member had a different parent in the previous plan, and otherwise 0. */
+    /** Returns 1 if the member had a parent other than {@code parent} in the previous plan, and otherwise 0. */
     private int changeCount(int member, int parent) {
         boolean hadParent = member < parentsBefore.length && parentsBefore[member] != Forest.NONE;
         return hadParent && parentsBefore[member] != parent ? 1 : 0;

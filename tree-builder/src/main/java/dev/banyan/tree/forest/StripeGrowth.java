@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Attaches the pieces (detached subtrees) of a {@link Stripe} to the source's tree, greedily, by lowest delay from the source. Pieces with
- * free slots are attached in a first phase and the others in a second, so that the tree does not run out of slots early.
+ * Attaches the detached pieces (subtrees) of a {@link Stripe} to the source's tree, greedily, by lowest delay from the
+ * source. Pieces with free slots are attached in a first phase and the others in a second, so that the tree does not
+ * run out of slots early.
  *
  * <p>The best parent and the delay of each piece are cached. Once that parent is full, the cached delay is still a
  * lower bound, so it is not recomputed until it is the lowest of all pieces' delays.

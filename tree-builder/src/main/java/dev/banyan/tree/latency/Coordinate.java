@@ -54,7 +54,7 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
         return Math.round(rttSeconds(other) * NANOS_PER_SECOND);
     }
 
-    /** Returns the predicted round-trip time, with the adjustments of both coordinates if the sum is positive. */
+    /** Returns the predicted round-trip time. Both adjustments are added, unless the result would be 0 or less. */
     double rttSeconds(Coordinate other) {
         double raw = unadjustedRttSeconds(other);
         double adjusted = raw + adjustmentSeconds + other.adjustmentSeconds;

@@ -16,7 +16,7 @@ public final class FalseAlarms {
     private int factor = 1;
     private long lastAlarmNanos;
 
-    /** Records a false alarm. */
+    /** Records a false alarm, or another sign that timeouts are too short, such as a stall or a late response. */
     public void add(long nowNanos) {
         factor = Math.min(FACTOR_MAX, 2 * factor);
         lastAlarmNanos = nowNanos;

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /** A symmetric matrix of round-trip times between named points, with 0 on the diagonal. Immutable. */
 public final class LatencyMatrix {
-    /** The maximum number of points, so that a bad file cannot exhaust the memory. */
+    /** The maximum number of points in a file, so that it cannot exhaust the memory. The file's reader checks this. */
     public static final int POINTS_MAX = 4096;
 
     /** Marks a round-trip time that was not measured. */

@@ -45,7 +45,7 @@ public final class TransitStub implements Topology {
 
     /**
      * A stub domain. Its exit link, number {@code linkOut} with delay {@code outNanos}, leads from router {@code
-     * firstRouter + gateway} to router {@code transit}. The reverse link has the number {@code linkOut + 1}.
+     * firstRouter + gateway} to router {@code transitRouter}. The reverse link has the number {@code linkOut + 1}.
      */
     private record Stub(DomainPaths paths, int firstRouter, int transit, int gateway, int linkOut, int outNanos) {}
 

@@ -23,7 +23,7 @@ final class KnownMember extends BuilderPeer {
     long sequence = Long.MIN_VALUE;
 
     long lastAliveNanos;
-    /** The time since which the member has been suspected because of its silence, or NEVER. */
+    /** When the silent member became a suspect, or NEVER. Each repair request to the member restarts this time. */
     long suspectedSinceNanos = MeshState.NEVER;
     /** When the member died or left. {@link #goneAnnouncements} counts the refreshes that have announced this. */
     long goneNanos;
@@ -50,7 +50,7 @@ final class KnownMember extends BuilderPeer {
 
     /**
      * The nonce of the outstanding probe; valid if {@code probeSentNanos != NEVER}. {@link #probesUnanswered} counts
-     * the unanswered probes before that probe.
+     * the earlier probes by {@link MeshFailureDetector} that went unanswered.
      */
     int probeNonce;
 

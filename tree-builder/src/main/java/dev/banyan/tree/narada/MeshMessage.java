@@ -18,9 +18,9 @@ public sealed interface MeshMessage extends TreeMessage {
     enum Purpose {
         /** The sender has too few links. */
         GROW,
-        /** The link would shorten the sender's routes. */
+        /** The link would make the sender's routes cheaper, or would be one of its near links. */
         IMPROVE,
-        /** The sender has had no update about the receiver for a long time, so the mesh may be partitioned. */
+        /** The mesh may be partitioned: the receiver has long been silent, or is a contact not known to be alive. */
         REPAIR
     }
 
@@ -28,9 +28,9 @@ public sealed interface MeshMessage extends TreeMessage {
     enum Answer {
         /** The two members are now neighbours. */
         ACCEPTED,
-        /** The receiver of the request has reached its maximum degree. */
+        /** The receiver of the request has reached its maximum degree, and drops no link for this request. */
         NO_ROOM,
-        /** The receiver of the request knows as many members as {@code banyan.tree.narada.member-limit} allows. */
+        /** The requester would take the receiver's member table beyond {@code banyan.tree.narada.member-limit}. */
         GROUP_FULL,
         /** The receiver of the request is leaving the group. */
         LEAVING

@@ -24,7 +24,7 @@ public final class Narada implements TreeProtocol {
     private long leaveCompletesNanos = NEVER;
 
     /**
-     * Creates a member that stays idle until it receives a non-empty list of contacts.
+     * Creates a member that does not start until it receives a non-empty list of contacts.
      *
      * @param random the only source of randomness; seeded by the caller
      */

@@ -25,7 +25,7 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
     /** The number of refresh intervals for which a neighbour may be silent before it is probed. */
     private static final int NEIGHBOUR_TIMEOUT_REFRESHES = 3;
 
-    /** The number of unanswered probes after which a member is declared dead. */
+    /** The number of unanswered probes, or of unanswered REPAIR requests, after which a member is declared dead. */
     static final int PROBE_ATTEMPTS = 3;
 
     /**
@@ -44,15 +44,18 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
      */
     private static final double COST_EXPONENT = 2.0;
 
-    /** A link is added if its utility exceeds this value times the number of members. */
+    /**
+     * Multiplied by the number of live members, the utility that a link must exceed to be requested. {@link
+     * Improvement} raises this threshold as the degree grows.
+     */
     static final double ADD_THRESHOLD = 0.04;
 
     /** The length of a new link's trial, in refresh intervals. During its trial, a link is not dropped to improve the mesh. */
     static final int TRIAL_REFRESHES = 4;
 
     /**
-     * The time for which routes may still pass through a leaving member, if no other route exists. A small multiple of
-     * {@code MeshState.EARLY_REFRESH_DELAY}, so that the neighbours have time to find other routes.
+     * The time for which a leaving member keeps running, and may be used by routes that have no alternative. A small
+     * multiple of {@code MeshState.EARLY_REFRESH_DELAY}, so that the neighbours have time to find other routes.
      */
     static final Duration LEAVE_LINGER = Duration.ofSeconds(2);
 

@@ -10,7 +10,7 @@ package dev.banyan.tree.narada;
  * @param linksAdded mesh links that this member requested and obtained
  * @param linksDropped mesh links that this member dropped
  * @param deaths members that this member declared dead
- * @param repairs links created to heal a partition
+ * @param repairs links that this member requested and obtained to heal a suspected partition
  */
 public record NaradaStats(
         long malformed,

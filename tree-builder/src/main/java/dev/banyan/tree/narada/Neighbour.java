@@ -7,7 +7,7 @@ final class Neighbour {
 
     final KnownMember member;
     final long createdNanos;
-    /** The arrival time of the last message. */
+    /** The start of the neighbour's silence: its last refresh or probe reply, the link's creation, or a local stall. */
     long heardNanos;
 
     /**
@@ -18,7 +18,7 @@ final class Neighbour {
     long sequenceHeardNanos;
     boolean leaving;
 
-    /** The hash of the neighbour's member list, as of its last refresh. */
+    /** The digest of the neighbour's member list, as of its last refresh. */
     int reportedDigest;
     /** The neighbour's last advertised routes; empty until its first refresh. */
     PathVector advertised = PathVector.EMPTY;
@@ -34,7 +34,7 @@ final class Neighbour {
         this.heardNanos = nowNanos;
     }
 
-    /** Returns the one-way delay of the link, or 0 if it has not been measured yet. */
+    /** Returns the link's one-way delay, or 0 if unmeasured. Ignores small changes; see {@link #CHANGE_DIVISOR}. */
     int linkMicros() {
         int measured = member.directMicros();
         if (linkMicros == 0 || Math.abs(measured - linkMicros) > linkMicros / CHANGE_DIVISOR) {

@@ -22,7 +22,7 @@ final class Repair {
         this.mesh = mesh;
     }
 
-    /** Called once per refresh interval. */
+    /** Requests links to some suspects and to contacts not known to be alive. Called once per refresh interval. */
     void checkSuspects() {
         List<KnownMember> suspects = updateSuspects();
         int suspectCount = suspects.size();

@@ -22,7 +22,8 @@
  *       mistaken for stale gossip.
  *   <li>A member also requests links to contacts that it has not heard of through the mesh, or that it believes to have
  *       died or left, so that partitions heal however long they have lasted.
- *   <li>The cost of a link is the square of its delay, and near links are always kept. Many short links send fewer
+ *   <li>The cost of a link is the square of its delay, and no member drops its own near links. Many short links send
+ *   fewer
  *       copies over the same physical link than a few long ones, at the price of a somewhat longer delay.
  * </ul>
  */

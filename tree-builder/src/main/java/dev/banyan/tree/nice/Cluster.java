@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Cluster {
     /** The substitute for an unknown distance, larger than any real distance. */
     private static final int UNKNOWN_MICROS = 10_000_000;
-    /** The value in {@link #heardNanos} for a member that is known to be dead. */
+    /** The value in {@link #heardNanos} for a member that has left the cluster or is considered dead. */
     private static final long DEAD = Long.MIN_VALUE / 2;
 
     final int layer;
@@ -43,7 +43,7 @@ final class Cluster {
     int[] sentMicros = new int[0];
     /** The heartbeat intervals since the members or the leader changed. Optional changes, such as a merge, wait for a few of them. */
     int stableBeats;
-    /** The number of upcoming heartbeats that must carry the full member list. */
+    /** The number of upcoming rounds of heartbeats that must be full, because the members or the leader changed. */
     int fullBeatsLeft;
     /** The time at which a changed member list is sent ahead of the next heartbeat. */
     long announceAtNanos = NiceState.NEVER;
@@ -214,8 +214,8 @@ final class Cluster {
     }
 
     /**
-     * Restarts the failure timeouts of all members that are not known to be dead. A new leader needs this because the
-     * members sent most of their heartbeats only to the previous leader.
+     * Restarts the failure timeouts of all members that are not marked {@link #DEAD}. A new leader needs this because
+     * the members sent most of their heartbeats only to the previous leader.
      */
     private void restartMemberTimeouts() {
         for (int i = 0; i < heardNanos.length; i++) {

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The membership of one {@link Nice} cluster, as sent in messages.
  *
- * @param term the cluster's count of leader changes; a roster with a larger term supersedes one with a smaller term
+ * @param term rises with each leader change and merge; of two competing leaders, the one with the larger term wins
  * @param members all members in ascending order of their IDs
  */
 public record ClusterRoster(int layer, long term, NodeId leader, List<NodeId> members) {

@@ -37,7 +37,7 @@ final class HeartBeats {
     }
 
     /**
-     * Resumes heartbeats after an idle period. The next full heartbeat is postponed, because it goes to all peers and
+     * Prepares heartbeats after an idle period. The next full heartbeat is postponed, because it goes to all peers and
      * so opens the most connections.
      */
     void resume() {
@@ -108,7 +108,7 @@ final class HeartBeats {
         }
     }
 
-    /** Adopts the member list and the super-cluster from the leader's heartbeat, and probes unmeasured peers. */
+    /** Adopts the leader's member list and super-cluster, cancels any readmission, and probes unmeasured peers. */
     void adoptMemberList(Cluster cluster, NiceMessage.LeaderHeartBeat beat) {
         cluster.setMembers(beat.members());
         cluster.setSuperCluster(beat.above());

@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 final class Join {
     private static final int MAX_BACKOFF_DOUBLINGS = 3;
-    /** After this many retries, a leader acts as a top leader. {@link Rendezvous} merges the hierarchies later. */
+    /** After this many retries, a leader gives up and is a top leader, until the rendezvous names a better one. */
     private static final int LEADER_RETRIES_MAX = 3;
 
     /** {@code ASKING} awaits a query's reply, {@code ENTERING} awaits admission, {@code PAUSED} awaits a retry. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Handles leader changes in {@link Nice} clusters: accepts new leaders, resolves conflicts between two leaders, and transfers leadership
- * to a cluster's centre, its most central member. In a conflict, the larger term (count of leader changes) wins, then the smaller ID.
+ * to a cluster's centre, its most central member. In a conflict, the larger term wins, then the smaller ID.
  * A leaving leader hands over to the centre of the remaining members.
  *
  * <p>Deviation from the NICE paper: the new leader takes the old leader's place in all upper layers, so that one transfer
@@ -39,7 +39,7 @@ final class Leadership {
         }
     }
 
-    /** Handles a leader's heartbeat. Returns true if it is from the current leader, and so has changed no timer. */
+    /** Handles a leader's heartbeat. Returns true if it is from the current leader, and so has started no timer. */
     boolean onLeaderHeartBeat(NodeId from, NiceMessage.LeaderHeartBeat beat) {
         int layer = beat.pulse().layer();
         boolean includesSelf = beat.members().contains(state.self);

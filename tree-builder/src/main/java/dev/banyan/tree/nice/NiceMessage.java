@@ -216,7 +216,7 @@ public sealed interface NiceMessage extends TreeMessage {
         }
     }
 
-    /** Notifies the receiver that the sender is no longer in the receiver's cluster of this layer. */
+    /** Notifies the receiver that the sender has left, or declines to join, the receiver's cluster of this layer. */
     record Remove(int layer) implements NiceMessage {
         @Override
         public boolean isValid(NiceLimits limits) {
@@ -230,7 +230,7 @@ public sealed interface NiceMessage extends TreeMessage {
     }
 
     /**
-     * Transfers the leadership of the clusters in {@code led} from the sender to the receiver.
+     * Makes the receiver the leader of the clusters in {@code led}, which the sender hands over or has split off.
      *
      * @param led clusters of consecutive layers, lowest first
      * @param above the cluster that the receiver must join in the next higher layer; empty if there is none or it is
@@ -304,7 +304,7 @@ public sealed interface NiceMessage extends TreeMessage {
         }
     }
 
-    /** Registers the sender as a top leader with the {@link Rendezvous}, and asks which top leader is the best. */
+    /** Proposes the sender to the {@link Rendezvous} as the top leader, and asks which top leader is the best. */
     record PollRendezvous(int layer, long term) implements NiceMessage {
         @Override
         public boolean isValid(NiceLimits limits) {
@@ -317,7 +317,7 @@ public sealed interface NiceMessage extends TreeMessage {
         }
     }
 
-    /** The response to a {@link PollRendezvous}, which names the top leader and the highest layer that it leads. */
+    /** Answers a {@link PollRendezvous} with the registered top leader and the highest layer that it leads. */
     record PollReply(NodeId top, int layer) implements NiceMessage {
         @Override
         public boolean isValid(NiceLimits limits) {

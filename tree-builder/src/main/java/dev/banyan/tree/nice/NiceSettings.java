@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param heartbeatInterval the mean interval between a member's heartbeats, with 10% jitter
  * @param peerTimeoutBeats the silence, in heartbeat intervals, after which a peer is considered dead; 2..20
- * @param queryTimeout the timeout for a response during a join
+ * @param queryTimeout the timeout for the response to a probe, and to each request during a join or a move
  * @param rendezvousPoll the interval at which a top leader polls the {@link Rendezvous} to discover other top leaders
  * @param moveMinGain the minimum gain in round-trip time that justifies moving to another cluster or changing the leader
  */

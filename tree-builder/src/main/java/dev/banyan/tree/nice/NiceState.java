@@ -81,7 +81,7 @@ final class NiceState extends BuilderState {
         return layer >= 0 && layer < layers.size() ? Optional.of(layers.get(layer)) : Optional.empty();
     }
 
-    /** Returns a cluster's super-cluster; as last reported by the cluster's leader, if that is another member. */
+    /** Returns a cluster's super-cluster. If another member leads the cluster, this is that leader's last report. */
     Optional<ClusterRoster> superClusterOf(Cluster cluster) {
         return cluster.isLedBySelf() ? cluster(cluster.layer + 1).map(Cluster::roster) : cluster.superCluster();
     }
@@ -121,7 +121,10 @@ final class NiceState extends BuilderState {
                 : -1;
     }
 
-    /** Records a measured round-trip time, unless it is not positive or exceeds {@link NiceLimits#MAX_RTT_MICROS}. */
+    /**
+     * Records a measured round-trip time, unless it is not positive or exceeds {@link NiceLimits#MAX_RTT_MICROS}. A
+     * recorded time above the query timeout also raises {@link #overload}.
+     */
     void recordRtt(Peer peer, long rttNanos) {
         if (rttNanos <= 0 || rttNanos > NiceLimits.MAX_RTT_MICROS * 1000) {
             return;

@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.BuilderState;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Offers as parents the live peers with a known RTT in this node's {@link Nice} clusters and top super-cluster. */
+/** Offers as parents the live, measured peers in this member's clusters and its highest cluster's super-cluster. */
 final class Offers {
     private final NiceState state;
     private final List<Peer> candidates = new ArrayList<>();
@@ -42,6 +42,7 @@ final class Offers {
         }
     }
 
+    /** Adds a live, measured peer to {@link #candidates}, at most once per pass. */
     private void gather(Peer peer) {
         if (peer.gatheredInPass != gatherPassNumber
                 && peer.rtt.isKnown()

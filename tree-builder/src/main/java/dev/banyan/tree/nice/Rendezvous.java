@@ -8,11 +8,11 @@ import java.util.List;
  * <em>rendezvous</em>, except while it is joining a cluster or paused. The rendezvous registers the best top leader and names it in each
  * response. The best is the one with the highest layer, then the largest term, then the smallest ID. Any other top leader joins that
  * leader's hierarchy with all its clusters. The order is total, so two leaders never yield to each other. While the rendezvous does not
- * respond, the next oldest member stands in. This class implements both roles.
+ * respond, the next oldest member stands in. This class both sends and answers the polls.
  *
- * <p>A member that is asked for the top cluster redirects the query to the registered top leader. If it knows of no
- * such leader, it answers if it is a top leader itself, and otherwise redirects to the leader of its own highest
- * cluster. A new rendezvous therefore needs no prior state.
+ * <p>A member that is asked for the top cluster redirects the query to the registered top leader. If there is none, or
+ * it is the asked or the asking member, the asked member answers if it is a top leader itself, and otherwise redirects
+ * to the leader of its own highest cluster. A new rendezvous therefore needs no prior state.
  */
 final class Rendezvous {
     /** How many of the oldest contacts (known members) are tried as the rendezvous, since some may have failed. */
@@ -41,7 +41,7 @@ final class Rendezvous {
         return isPolling() ? nextPollNanos : NiceState.NEVER;
     }
 
-    /** Schedules an immediate poll. */
+    /** Makes a poll due now. It is sent only while {@link #isPolling} is true. */
     void pollNow() {
         nextPollNanos = state.now;
         pollAnswered = true;

@@ -167,8 +167,9 @@ final class Resize {
     }
 
     /**
-     * Returns the super-cluster that {@code otherLeader}, the leader of the new half, must join. If this member has no
-     * super-cluster, it founds one. If this member is still joining a super-cluster, the result is empty.
+     * Returns the super-cluster that {@code otherLeader}, the leader of the new half, must join. If this member leads
+     * it, {@code otherLeader} is added at once. If this member has no super-cluster, it founds one, unless it is still
+     * joining one; the result is then empty.
      */
     private Optional<ClusterRoster> prepareSuperCluster(Cluster cluster, NodeId otherLeader) {
         int layer = cluster.layer + 1;

@@ -9,7 +9,7 @@
  *       are in layer 0, and the leaders of one layer's clusters form the clusters of the next layer.
  *   <dt>Super-cluster <dd>The cluster in the next layer to which a cluster's leader belongs ("above" in identifiers).
  *   <dt>Top leader <dd>A leader without a super-cluster. Each side of a network partition has its own top leader.
- *   <dt>Term <dd>A cluster's count of leader changes.
+ *   <dt>Term <dd>A number that rises whenever a cluster changes its leader or absorbs another cluster.
  *   <dt>Distance, radius, centre <dd>A distance is a round-trip time. A member's radius is its largest distance to the
  *       others in a cluster, and the centre is the member with the smallest radius.
  *   <dt>Beat, full heartbeat <dd>A beat is one heartbeat interval. A full heartbeat carries the distances and, from a

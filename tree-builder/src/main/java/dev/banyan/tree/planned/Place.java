@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * A member's position in the planned tree.
  *
- * @param parent empty for the root, and for members that were left out because no parent had room for them
+ * @param parent empty for the root, for a member that no parent has room for, and while no place is assigned
  * @param alternatives other possible parents, in this order: the grandparent, the backup parent that the plan chose in
  *     case the parent fails, and the siblings, nearest first
  */

@@ -17,7 +17,7 @@ final class Placement {
     private final Peers peers;
     private Optional<NodeId> planner = Optional.empty();
     private Place place = Place.NONE;
-    /** The version of the current planner's last assignment; 0 if there is none or it has timed out. */
+    /** The epoch of the last place that the current planner assigned; 0 if there is none or it has timed out. */
     private long epoch;
 
     private long lastResponseNanos;

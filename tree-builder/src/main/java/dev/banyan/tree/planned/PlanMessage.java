@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** A message of the {@link Planned} tree builder. All such messages travel on the control channel. */
 public sealed interface PlanMessage extends TreeMessage {
-    /** The maximum number of alternative parents in a message. */
+    /** The most alternative parents that a receiver accepts in a message. The planner sends fewer. */
     int ALTERNATIVES_MAX = 32;
     /** The maximum fan-out that a member may report, which is the upper limit of {@code banyan.tree.fan-out}. */
     int SLOTS_MAX = 1024;
@@ -24,7 +24,8 @@ public sealed interface PlanMessage extends TreeMessage {
      * leaves no room for the sender, and then sends {@link Refused}. A heartbeat gets no response if its coordinate has
      * the wrong number of dimensions or a value outside the plausible range.
      *
-     * @param epoch the epoch of the last {@link Placed} that the sender received from this planner; 0 if none
+     * @param epoch the epoch of the last {@link Placed} that the sender received from this planner; 0 if there is none
+     *     or it has timed out
      */
     record Here(Member member, Coordinate coordinate, long epoch) implements PlanMessage {
         @Override
@@ -57,7 +58,7 @@ public sealed interface PlanMessage extends TreeMessage {
     /**
      * The receiver's position in the sender's plan. Resent until a {@link Here} acknowledges its epoch.
      *
-     * @param epoch the version of the plan in which the position last changed; positive
+     * @param epoch the epoch of the plan in which the position last changed; positive
      * @param parent empty for the root, and for a member that no parent has room for
      * @param alternatives other possible parents, best first; at most {@value #ALTERNATIVES_MAX}
      */
@@ -81,7 +82,7 @@ public sealed interface PlanMessage extends TreeMessage {
     }
 
     /**
-     * Rejects a {@link Here}, because the planner has reached its member limit.
+     * Rejects a {@link Here}, because the roster of this message's sender has reached its member limit.
      *
      * @param limit the sender's {@code banyan.tree.planned.member-limit}
      */

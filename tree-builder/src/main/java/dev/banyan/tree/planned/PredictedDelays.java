@@ -11,7 +11,7 @@ import java.util.Arrays;
  */
 final class PredictedDelays implements DelayFunction {
     private static final double RTT_SECONDS_TO_ONE_WAY_NANOS = 5e8;
-    /** The longest delay that the tree planner, {@link dev.banyan.tree.forest.Forest}, accepts. */
+    /** The longest delay that {@link dev.banyan.tree.forest.Forest} accepts. */
     private static final double DELAY_NANOS_MAX = 60e9;
 
     private final int dimensions;

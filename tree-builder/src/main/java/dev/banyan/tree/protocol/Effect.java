@@ -49,6 +49,6 @@ public sealed interface Effect {
      */
     record CloseLink(NodeId peer, String reason) implements Effect {}
 
-    /** Publishes a change of the tree at this node to the event log and the other listeners. */
+    /** Publishes an event, such as a change of parent, to this node's event log and the other listeners. */
     record Emit(TreeEvent event) implements Effect {}
 }

@@ -78,7 +78,7 @@ public sealed interface Input {
     /**
      * Notifies a tree builder that the tree has become idle, or is changing again. The tree counts as idle if no member
      * has recently joined, left or failed, or if this node receives root heartbeats at a reduced rate. A builder may
-     * pause while the tree is idle.
+     * pause while the tree is idle, although data may still flow.
      */
     record IdleChanged(boolean idle) implements Input {}
 

@@ -119,7 +119,7 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
         return path.regionMatches(0, otherPath, 0, end) && (path.length() == end || path.charAt(end) == '/');
     }
 
-    /** Orders by path, so that the sites of each region are adjacent. */
+    /** Orders by path, so that each site is followed directly by the sites below it. */
     @Override
     public int compareTo(Site other) {
         int byPath = path.equals(other.path) ? 0 : path.concat("/").compareTo(other.path.concat("/"));

@@ -2,9 +2,9 @@ package dev.banyan.tree.protocol;
 
 import java.util.Optional;
 
-/** A change of the tree at this node, for the event log and the components that forward data along the tree. */
+/** A change or problem of the tree at this node, for the event log and the components that forward data along it. */
 public sealed interface TreeEvent {
-    /** Why a parent changed. */
+    /** Why this node changed its parent, became the root, or lost its path to the root. */
     enum Cause {
         /** First attachment. */
         JOINED,

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  *       as missing until they are reported again, because some may have left, and the records of their departure may have been
  *       lost when a link closed.
  *   <li>A missing member is evicted, with its subtree, after a grace period. While a subtree is being reported again,
- *   each reported member
- *       restarts that period for the other missing members of the subtree.
+ *       each reported member restarts that period for the other missing members of the subtree.
  *   <li>At the root, a member whose attachment has ended is also missing, but a member that has exited or left is
  *       evicted immediately. A node other than the root removes a member and its subtree as soon as the attachment ends, because
  *       the subtree is reported again when it has a new parent.
@@ -42,9 +41,9 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     protected enum RemovalCause {
         /** The member has exited or left, and will never return under this ID. Only at the root. */
         GONE,
-        /** The member was evicted because it was missing for longer than the grace period. Only at the root. */
+        /** The member, or an ancestor, was missing for longer than the grace period. Only at the root. */
         EVICTED,
-        /** The member is no longer known to be below this node. */
+        /** The attachment of the member or an ancestor ended, or its grace period expired. Never at the root. */
         DETACHED
     }
 
@@ -99,7 +98,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     protected abstract boolean isRoot();
 
     /**
-     * Called when a member's record is added or replaced.
+     * Called when a member's record is added or replaced, even by an equal record.
      *
      * @param before the previous record; null if the member is new to this roster
      */
@@ -125,7 +124,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         return entries.size();
     }
 
-    /** Returns the number of members in a child's branch, including the child. */
+    /** Returns the number of members in a child's branch, including the child; 1 if none is listed yet. */
     public int size(NodeId child) {
         return branchSizes.getOrDefault(child, 1);
     }
@@ -371,7 +370,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         branchSizes.merge(via, change, (before, more) -> before + more == 0 ? null : before + more);
     }
 
-    /** Evicts the members that have been missing for longer than the grace period. */
+    /** Evicts the members that have been missing for longer than the grace period, with their subtrees. */
     public void evictOverdue() {
         if (nowNanos() < evictionNanos) {
             return;

@@ -6,8 +6,7 @@
  * <h2>Glossary</h2>
  * <dl>
  *   <dt>Attachment, record <dd>An attachment lasts while a member keeps one parent. A membership record states that an
- *   attachment
- *       has begun or ended, like the birth and death certificates of Overcast (Jannotti et al. 2000).
+ *       attachment has begun or ended, like the birth and death certificates of Overcast (Jannotti et al. 2000).
  *   <dt>Branch <dd>One child of this node with the members that it reports.
  *   <dt>Missing <dd>A member is missing if it is still in the roster, but may have lost its path to this node.
  * </dl>

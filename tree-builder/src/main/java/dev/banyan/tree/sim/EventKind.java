@@ -5,9 +5,9 @@ enum EventKind {
     /** A node's process starts. */
     STARTED,
     DATAGRAM,
-    /** A connection attempt reaches the target's host. The target's process learns of the attempt later. */
+    /** A dial reaches the target's machine. The target's process learns of it later, when the hello arrives. */
     DIAL,
-    /** A message or a control frame reaches the far end of a link. */
+    /** A message or a {@link LinkFrame} reaches the far end of a link. */
     LINK_ARRIVAL,
     /** A partition has healed, so the messages that it held back on a link can be delivered. */
     LINK_RELEASE,

@@ -40,7 +40,7 @@ final class InvariantChecker {
         addToTrace(nowNanos, node, TraceHash.code(event));
     }
 
-    /** Records the action of the test scenario that is about to run, so that a violation can name it. */
+    /** Records the current scenario action or injected fault, so that a violation can name it. */
     void begin(Object action) {
         currentEvent = action;
     }

@@ -46,7 +46,9 @@ final class Kernel {
         return frozenCount == 0 && network.isCalm() && uplinks.areAllUnlimited();
     }
 
-    /** Calls {@link SimProcess#beforeDisturbance} on all processes if the network is calm. Call before a fault. */
+    /**
+     * Calls {@link SimProcess#beforeDisturbance} on all processes if the network is calm. Call before ending the calm.
+     */
     void announceDisturbance() {
         if (!isCalm()) {
             return;

@@ -8,6 +8,8 @@ sealed interface LinkFrame {
 
     record Refusal(Object reason) implements LinkFrame {}
 
-    /** Ends one direction of a link: the sender has closed the link, has crashed, or was not running when dialled. */
+    /**
+     * Closes the end that receives it: the sender has closed the link, has crashed, or was not running when dialled.
+     */
     record Fin(String cause, boolean processGone) implements LinkFrame {}
 }

@@ -116,7 +116,7 @@ final class Links {
 
     /**
      * Handles a dial that has reached the target's machine. As in TCP, the connection is established without involving
-     * the target's process.
+     * the target's process. The dial is retried if a partition blocks it, and refused if the target is not running.
      */
     void dialArrived(SimLinkEnd dialler, @Nullable NodeState target, Object hello, int bytes) {
         if (dialler.state != State.DIALLING || dialler.isCut) {

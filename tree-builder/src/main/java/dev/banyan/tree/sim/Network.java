@@ -80,7 +80,7 @@ final class Network {
         return datagramOrder.orderedArrival(nowNanos, from, to, arrival + jitter());
     }
 
-    /** Returns the arrival time of a link message sent now. The caller must keep it from overtaking earlier ones. */
+    /** Returns the arrival time of a link message. The caller must keep it from overtaking earlier ones. */
     long linkArrival(long nowNanos, int from, int to) {
         long oneWay = oneWayNanos(from, to);
         long arrival = nowNanos + oneWay + jitter();

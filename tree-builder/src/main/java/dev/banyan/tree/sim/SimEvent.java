@@ -49,6 +49,6 @@ public sealed interface SimEvent {
     /** The time returned by {@link SimProcess#nextWakeNanos} has been reached. */
     record Wake() implements SimEvent {}
 
-    /** A command from the code that drives the simulation, for example to send a file. */
+    /** A command from the scenario ({@link Simulation#command}), for example to send a file. */
     record Command(Object command) implements SimEvent {}
 }

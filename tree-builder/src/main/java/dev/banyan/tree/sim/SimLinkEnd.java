@@ -15,7 +15,7 @@ final class SimLinkEnd {
         REQUESTED,
         /** The link is established and writable. */
         OPEN,
-        /** This node's process has closed or refused the link, and the buffered messages are still being sent. */
+        /** This node has closed or refused the link, or its dial timed out. Buffered messages are still being sent. */
         LINGERING,
         /** This end is closed, and removed from the node's link table. */
         CLOSED

@@ -25,10 +25,10 @@ public interface SimProcess {
 
     /**
      * Called just before the simulated network stops being {@linkplain Simulation#isCalm calm}, for example
-     * because a process is frozen or a partition or rate limit begins. In a calm network, every message on a
-     * connection takes exactly the one-way delay, and every crash or cut connection is reported to the peers. A process
-     * may therefore skip work such as liveness checks, but must resume it after this call. It cannot return effects
-     * here, but the simulator calls {@link #nextWakeNanos} afterwards.
+     * because a process is frozen or a partition or rate limit begins. In a calm network, every message on a link takes
+     * exactly the one-way delay, and every crash or cut link is reported to the peers. A process may therefore skip
+     * work such as liveness checks, but must resume it after this call. It cannot return effects here, but the
+     * simulator calls {@link #nextWakeNanos} afterwards.
      */
     default void beforeDisturbance(long nowNanos) {}
 }

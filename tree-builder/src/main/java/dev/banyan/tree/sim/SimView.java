@@ -2,7 +2,7 @@ package dev.banyan.tree.sim;
 
 import java.util.Optional;
 
-/** A read-only view of a running simulation, for invariants and for the code that drives the simulation. */
+/** A read-only view of a running simulation, for invariants and for the scenario. */
 public interface SimView {
     /** The virtual time, in nanoseconds since the start. */
     long nowNanos();

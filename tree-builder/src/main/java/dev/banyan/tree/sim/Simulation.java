@@ -211,7 +211,7 @@ public final class Simulation implements SimView {
         return true;
     }
 
-    /** Handles all events up to and including a virtual time. */
+    /** Handles all events up to and including a virtual time, and then advances the clock to that time. */
     public void runUntil(long nanos) {
         boolean more = true;
         while (more && kernel.timeline.nextNanos() <= nanos) {

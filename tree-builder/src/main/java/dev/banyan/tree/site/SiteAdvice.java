@@ -102,6 +102,7 @@ public final class SiteAdvice {
         moves.add(new SiteMessage.Advise(visit.member().id(), List.of(parent.node)));
     }
 
+    /** Returns the innermost scope of the member's site that has possible parents and excludes its parent's site. */
     private Optional<Scope> nearerScope(Visit visit) {
         Site site = visit.member().siteOrNone();
         return site.scopes().stream()

@@ -25,7 +25,10 @@ import java.util.function.Consumer;
  * landmark includes processing delays and can take 10 ms longer, so it only distinguishes near from far.
  */
 public final class SiteInference {
-    /** Round-trip times between sites must exceed those inside a site by at least this much. */
+    /**
+     * The minimum round-trip time of a long link. Also the margin by which round-trip times between sites must exceed
+     * those inside a site.
+     */
     public static final long BETWEEN_NANOS_MIN = 5_000_000;
 
     /** A subtree's average round-trip time of short links is reported as 0 if it does not exceed this. */
@@ -106,7 +109,7 @@ public final class SiteInference {
         return assignments(tree.members(), new LinkedHashMap<>());
     }
 
-    /** Evaluates the measurements so far. */
+    /** Evaluates the summary of the tree's links and the measurements so far, and returns the messages to send next. */
     public Round runRound(MemberTree tree, SiteMessage.Links links) {
         List<Member> members = tree.members();
         Map<NodeId, NodeId> tops = topsOfParts(tree, members, new LinkedHashSet<>(links.distant()));
@@ -251,7 +254,7 @@ public final class SiteInference {
                 .orElseGet(() -> Site.inferredNear(Integer.toString(taken.size())));
     }
 
-    /** Assigns the sites once enough rounds have proposed the same ones. An empty map proposes no sites. */
+    /** Assigns the sites if they are already in use, or once enough rounds agree. An empty map proposes no sites. */
     private Round propose(List<Member> members, Map<NodeId, Site> sites, List<SiteMessage> measureRequests) {
         Set<Site> inUse = new TreeSet<>();
         members.stream().map(Member::siteOrNone).filter(Site::inferred).forEach(inUse::add);

@@ -14,7 +14,7 @@ public sealed interface SiteMessage extends TreeMessage {
     /** The maximum number of members in one message. */
     int MEMBERS_MAX = 256;
 
-    /** The maximum number of landmarks, each of which is a member that represents one inferred site. */
+    /** The maximum number of landmarks, and also of the parents in an {@link Advise}. */
     int LANDMARKS_MAX = 32;
 
     private static <T> List<T> bounded(List<T> list, int sizeMax) {
@@ -72,10 +72,10 @@ public sealed interface SiteMessage extends TreeMessage {
 
     /**
      * Summarizes the tree links in the sender's subtree for the sender's parent. A link is long if its round-trip time
-     * is at least {@link SiteInference#BETWEEN_NANOS_MIN}. The links of members behind a NAT are left out.
+     * is at least {@link SiteInference#BETWEEN_NANOS_MIN}. Members behind NAT are left out, with their subtrees.
      *
-     * @param insideNanos the average round-trip time of the short links; 0 if it is at most
-     *     {@link SiteInference#INSIDE_NANOS_MIN}
+     * @param insideNanos the mean round-trip time of the sender's short links, with each child's nonzero value counted
+     *     as one more link; 0 if it is at most {@link SiteInference#INSIDE_NANOS_MIN}
      * @param betweenNanos the minimum round-trip time of the long links, except for those inside an inferred site;
      *     {@link Long#MAX_VALUE} if there are none
      * @param distant the members whose link to their parent is long

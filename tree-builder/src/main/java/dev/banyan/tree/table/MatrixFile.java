@@ -21,7 +21,7 @@ import java.util.function.IntFunction;
  * per name. The names may also appear in the first column, in addition to the header or instead of it. With both, the
  * lines may be in any order.
  *
- * <p>A missing value is an empty cell, {@code -}, {@code n/a} or {@code NaN}. The diagonal is ignored.
+ * <p>A missing value is an empty cell or a mark such as {@code -}, {@code n/a} or {@code NaN}. The diagonal is ignored.
  */
 public final class MatrixFile {
     /** The maximum file size, which fits the largest matrix at 16 characters per cell. */
@@ -113,6 +113,7 @@ public final class MatrixFile {
         }
     }
 
+    /** Detects whether the names are in a header, in the first column or in both, and builds the matrix. */
     private LatencyMatrix matrix() {
         Line first = lines.getFirst();
         int width = lines.stream().mapToInt(Line::filledWidth).max().orElse(0);
@@ -166,8 +167,8 @@ public final class MatrixFile {
     }
 
     /**
-     * Returns one line of values per name, assuming that lines and columns have the same order. Drops blank lines if
-     * there are too many lines.
+     * Returns one line of values per name, assuming that lines and columns have the same order. If there are too many
+     * lines, drops lines that have only missing values.
      */
     private List<Line> rowsByPosition(List<String> names, List<Line> valueLines) {
         List<Line> rows = new ArrayList<>(valueLines);

@@ -28,7 +28,7 @@ final class Outages {
     private record Span(long from, long to) {}
 
     /**
-     * One fault.
+     * One fault, or a node's stop, upgrade or revocation.
      *
      * @param partition whether its nodes still reach each other, and are cut off only from the rest
      * @param degrades whether its nodes continue to relay, but slowly
@@ -87,7 +87,7 @@ final class Outages {
         return disturbances(one, other).stream().anyMatch(span -> span.from() <= to && span.to() >= from);
     }
 
-    /** Returns whether an interval overlaps an outage of either node, or a partition between them, or its repair. */
+    /** Whether either node had an outage, or the two were partitioned, in an interval or the repair time before it. */
     boolean directlyAffected(String one, String other, long from, long to) {
         return directlyAffectedFor(Duration.ZERO, one, other, from, to);
     }
@@ -108,8 +108,9 @@ final class Outages {
     }
 
     /**
-     * Returns the intervals in which traffic between two nodes may be delayed. The outage of another node counts only
-     * at its start and end, when the tree changes. A degraded node counts throughout, because it may remain a relay.
+     * Returns the intervals in which traffic between two nodes may be delayed, each extended by {@link #REPAIR_MILLIS}.
+     * The outage of another node counts only at its start and end, when the tree changes. A degraded node counts
+     * throughout, because it may remain a relay.
      */
     private List<Span> disturbances(String one, String other) {
         return disturbances.computeIfAbsent(

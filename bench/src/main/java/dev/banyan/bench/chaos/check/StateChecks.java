@@ -58,7 +58,7 @@ final class StateChecks {
         }
     }
 
-    /** Whether {@code value} surely took effect before {@code other}. Not if unconfirmed, as it may then apply late. */
+    /** Whether {@code value} surely took effect before {@code other}. A put that did not succeed may apply later. */
     private boolean isOlder(long value, long other) {
         Event<Put> put = putsByValue.get(value);
         return value < other && (put == null || put.fact().result().succeeded());

@@ -33,7 +33,7 @@ final class TopicChecks {
      */
     private static final Duration LONG_OUTAGE = Duration.ofSeconds(45);
 
-    /** The time allowed for a loss notice: the longest fault, two minutes to detect a lost member, and a margin. */
+    /** The limit for a message or its loss notice: the longest fault, 2 min to detect a lost member, and a margin. */
     private static final Duration NOTICE_DELAY_MAX = Duration.ofMinutes(5);
 
     private final History history;
@@ -185,8 +185,8 @@ final class TopicChecks {
     }
 
     /**
-     * Whether a fault ended the subscription before the batch was due. An end shortly before the batch was published
-     * counts too, because the publisher may not have learnt of it yet.
+     * Whether a fault may have ended the subscription before the batch was due. An end shortly before the batch was
+     * published counts too, because the publisher may not have learnt of it yet.
      */
     private boolean closedInTransit(Event<Published> batch, Subscriber subscriber) {
         long closedAt = subscriber.closedAt();

@@ -7,7 +7,7 @@ import java.util.Locale;
 /**
  * A violation of a {@link Promise}, that is, of a documented guarantee.
  *
- * @param history the events that contradict the promise, and the faults between them, in the order of their starts
+ * @param history the events that contradict the promise, and the faults that may be related, ordered by start
  */
 public record Violation(Promise promise, String summary, List<Step> history) {
     /**

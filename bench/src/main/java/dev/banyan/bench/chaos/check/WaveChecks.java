@@ -67,7 +67,10 @@ final class WaveChecks {
         }
     }
 
-    /** Checks that no member beyond the first wave switches before the canaries have passed. No fault excuses a violation. */
+    /**
+     * Checks that no member beyond the first wave switches before the canaries have passed or, without canaries, before
+     * one member has. No fault excuses a violation.
+     */
     private void checkCanariesFirst(Event<?> event, Switched step) {
         Event<Deployed> deploy = deployments.get(step.version());
         Set<String> members = members(switchedByVersion, step.version());
@@ -113,7 +116,7 @@ final class WaveChecks {
                 event);
     }
 
-    /** Returns the command's limit if it deploys this version; otherwise the largest of this and all later versions. */
+    /** The command's limit if it deploys this version; else the largest limit of this or a later version so far. */
     private int batchLimit(Event<Operation> command, Switched step) {
         if (command.fact() instanceof Deployed deploy && deploy.version() == step.version()) {
             return deploy.waves().batch();

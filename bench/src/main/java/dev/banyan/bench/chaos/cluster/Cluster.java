@@ -68,7 +68,7 @@ public final class Cluster {
     private volatile Optional<Node> guest = Optional.empty();
 
     /**
-     * Creates the machines, without starting a node.
+     * Creates the permanent nodes and their disks, without starting the nodes.
      *
      * @param smallTables whether to shrink the tables of ended streams and transfers, so that they fill in 20 minutes
      */
@@ -149,7 +149,7 @@ public final class Cluster {
         return environment.scratch();
     }
 
-    /** Returns the file to which all nodes append their hook runs, as {@code NODE PROGRAM ROLLBACK LABEL}. */
+    /** Returns the log of all nodes' hook and after-healthy runs, with lines {@code NODE PROGRAM ROLLBACK LABEL}. */
     public Path stepLog() {
         return hooks.stepLog();
     }
@@ -163,7 +163,7 @@ public final class Cluster {
         return testbed.clientAddress();
     }
 
-    /** Returns the site of a host that is not behind NAT: 0 or 1. */
+    /** Returns the site, 0 or 1, that the host with this index belongs to unless it is behind NAT. */
     public static int siteOf(int host) {
         return host % 2;
     }

@@ -70,7 +70,7 @@ public final class Disk {
         return root;
     }
 
-    /** Runs {@code access} while the disk is mounted. Mutually exclusive with {@link #losePower}. */
+    /** Runs {@code access} while the disk is mounted. Excludes other calls of this method, and {@link #losePower}. */
     public <T> T whileMounted(Access<T> access) throws IOException {
         mountLock.lock();
         try {
@@ -80,7 +80,7 @@ public final class Disk {
         }
     }
 
-    /** Takes all free space. */
+    /** Takes all free space. The disk must have its own file system. */
     public void fill() {
         Shell.run("sh", "-c", FILL, "sh", root.toString());
     }
@@ -95,7 +95,7 @@ public final class Disk {
         sync();
     }
 
-    /** Makes everything on the file system durable. */
+    /** Makes everything on the disk's own file system durable. Does nothing for a plain directory. */
     public void sync() {
         if (Files.exists(image)) {
             Shell.run("sync", "-f", root.toString());

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * result: a label that ends in {@code broken} fails the hook, and one that ends in {@code unhealthy} fails the health
  * check. The label of a directory is in its file {@code VERSION}.
  *
- * @param stepLog the file that lists all nodes' hook runs, in order, as {@code NODE PROGRAM ROLLBACK LABEL}
+ * @param stepLog lists all nodes' hook and after-healthy runs, in order, as {@code NODE PROGRAM ROLLBACK LABEL}
  */
 record HookScript(Path file, Path stepLog) {
     private static final String TEXT = """
@@ -28,7 +28,7 @@ record HookScript(Path file, Path stepLog) {
         Files.writeString(file, TEXT);
     }
 
-    /** Returns the configuration lines of a node. */
+    /** Returns the configuration lines that make a node run this script. */
     List<String> settings(Node node) {
         return Stream.of("hook", "health-check", "after-healthy")
                 .map(program -> "banyan.receive." + program + " = "

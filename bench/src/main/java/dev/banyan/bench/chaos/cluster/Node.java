@@ -25,8 +25,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node under test: its host, disk and {@code banyan node} process. Thread-safe, but a thread that starts, stops or signals
- * the process must hold {@link #processLock()}.
+ * A node under test: its host, disk and {@code banyan node} process. Thread-safe, but concurrent tasks that start, stop
+ * or signal the process must hold {@link #processLock()}.
  */
 public final class Node {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
@@ -151,7 +151,10 @@ public final class Node {
         }
     }
 
-    /** Starts the process unless it is already running, and waits until it serves requests. A failure is recorded in the history. */
+    /**
+     * Starts the process unless it is already running, and waits until it serves requests. A failure to start, or an
+     * unexpected exit of the previous process, is recorded in the history.
+     */
     public void start() {
         if (process.get() != null) {
             if (pid().isPresent()) {

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Inspects the files of a running node. */
+/** Inspects files that a node may be changing at the same time. */
 public final class StoredFiles {
 
     private StoredFiles() {}

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param hosts one for each permanent node, and a last one for guests: temporary nodes that join and are revoked
  * @param clientAddress the address of the benchmark's own clients and servers, as the hosts see it
  * @param isolated whether the hosts are network namespaces, and the run has its own mount namespace
- * @param disks whether each node gets a file system of its own
+ * @param disks whether each permanent node gets a file system of its own
  * @param clockLibrary the path of libfaketime; null if the nodes use the real clock
  */
 public record Testbed(

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 
 /** Injects {@link FaultKind#CORRUPT}: flips bits in the nodes' stored content, partial copies, metadata and durable messages. */
 final class Corruption {
-    /** Smaller files count as metadata. */
+    /** Smaller files count as metadata. A corruption fault also waits for a partial copy of this size. */
     static final int CONTENT_BYTES_MIN = 64 << 10;
 
     /** How many content files, and how many metadata files, count as new. New ones are likeliest to be read again. */
@@ -42,9 +42,9 @@ final class Corruption {
     private static final int OLD_ONE_IN = 8;
 
     /**
-     * The files that are never damaged: those that an operator would have to restore before a node or a durable
-     * subscription works again, the run's admin credentials, and the {@code VERSION} files by which the run recognizes
-     * a version.
+     * The files in which no random bit is flipped: those that an operator would have to restore before a node or a
+     * durable subscription works again, the run's admin credentials, and the {@code VERSION} files by which the run
+     * recognizes a version.
      */
     private static final Pattern SPARED = Pattern.compile(
             "[^/]*|(state/)?(identity|issuer)/.*|state/admin\\..*|state/topics/.*/(messages\\.db.*|subscribers/.*)|.*/VERSION");
@@ -72,8 +72,8 @@ final class Corruption {
     }
 
     /**
-     * Damages each node's partial copies, about half of its newest files, and some older ones.
-     * Returns a summary of the damage for the run's history.
+     * Damages each node's partial copies, about half of its newest files, and some older ones. Then damages some
+     * messages in the databases of {@code store}. Returns a summary of the damage for the run's history.
      *
      * @param store the node whose durable messages are damaged; always the same one, so that another node's copy
      *     survives
@@ -144,6 +144,7 @@ final class Corruption {
         return file.toString().endsWith(".part");
     }
 
+    /** Flips a bit in some files of one node, and returns the number of those files. */
     private int damage(Node node) throws IOException {
         List<Candidate> candidates = new ArrayList<>();
         for (Map.Entry<Path, BasicFileAttributes> file :

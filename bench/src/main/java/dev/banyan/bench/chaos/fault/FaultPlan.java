@@ -13,12 +13,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Derives the faults of a run from its seed: one sequence that affects processes, and a concurrent one that affects
- * networks, disks and clocks. A sequence consists of rounds, each of which uses every kind of fault once.
+ * Derives the faults of a run from its seed: one sequence that affects processes and their files, and a concurrent one
+ * that affects networks, disks and clocks. A sequence consists of rounds, each of which uses every kind of fault once.
  *
  * <p>A notice of lost messages can take minutes, and a restart closes the subscriptions that await it. So that some
  * subscriptions stay open long enough, a restart of all nodes occurs only in the first round or the first third of a
- * run, and two nodes are spared from other restarts.
+ * run, and two nodes are spared from the other kill and power-loss faults.
  */
 public final class FaultPlan {
     private static final Set<FaultKind> PROCESS_FAULTS = EnumSet.range(FaultKind.KILL, FaultKind.CORRUPT);
@@ -28,7 +28,10 @@ public final class FaultPlan {
     /** The bound of the random part of a fault's length. It exceeds the link timeouts, which are a few seconds. */
     private static final int SHORT_SECONDS_MAX = 14;
 
-    /** On average, one in this many pauses and partitions outlasts the minute after which the cluster removes a node. */
+    /**
+     * In a run of at least 5 minutes, about one in this many pauses and partitions outlasts the minute after which the
+     * cluster removes a node.
+     */
     private static final int LONG_ONE_IN = 8;
 
     private static final Duration LONG_FAULT = Duration.ofSeconds(75);

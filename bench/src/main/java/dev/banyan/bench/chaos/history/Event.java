@@ -5,7 +5,7 @@ package dev.banyan.bench.chaos.history;
  *
  * @param start when the operation or fault began; for an observation, when the client began to read
  * @param end when it ended; not before {@code start}
- * @param node the node that was used or observed; empty for a fault, which lists its nodes itself
+ * @param node the node that was used or observed; empty for a phase of the run, and for a fault, which lists its nodes
  */
 public record Event<F extends Fact>(long start, long end, String node, F fact) {
     /** Returns whether the event overlaps an interval, whose ends are inclusive. */

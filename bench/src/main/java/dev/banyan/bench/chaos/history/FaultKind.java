@@ -11,9 +11,9 @@ public enum FaultKind {
     STARVE,
     /** The process is killed, and its disk loses what was not synced. */
     POWER_LOSS,
-    /** All nodes stop at once and then restart. If the run injects power losses, they stop by a power loss. */
+    /** All but the steady nodes stop at once and restart. They stop by a power loss if the run injects such faults. */
     RESTART_ALL,
-    /** Some stored files each have one bit flipped. Their sizes and modification times stay the same. */
+    /** One bit is flipped in some files, keeping their sizes and modification times, and in some durable messages. */
     CORRUPT,
     PARTITION,
     /** Some nodes receive nothing from the others, but can send to them. */
@@ -24,7 +24,7 @@ public enum FaultKind {
     DISK_FULL,
     CLOCK_JUMP;
 
-    /** Returns whether this is a network fault, which can disconnect nodes. A slow link does not count. */
+    /** Returns whether this fault drops packets by design, and so can disconnect nodes. A slow link does not count. */
     public boolean dropsPackets() {
         return this == PARTITION || this == ONE_WAY || this == PACKET_LOSS;
     }

@@ -77,7 +77,7 @@ public final class History {
         return all(type).stream().collect(Collectors.groupingBy(Event::node, LinkedHashMap::new, Collectors.toList()));
     }
 
-    /** Returns the time at which all faults had been healed; {@link Long#MAX_VALUE} if that never happened. */
+    /** Returns the time when all faults and workloads had ended; {@link Long#MAX_VALUE} if that never happened. */
     public long healedAt() {
         return last(Incident.Healed.class, _ -> true).map(Event::end).orElse(Long.MAX_VALUE);
     }

@@ -53,7 +53,7 @@ public sealed interface Incident extends Fact {
         }
     }
 
-    /** An initial phase, before the faults and most workloads, in which the nodes' wall clocks all differ. */
+    /** An initial phase, before the faults and most workloads, in which the nodes' wall clocks are skewed. */
     record Skewed() implements Incident {
         @Override
         public String text() {

@@ -14,7 +14,10 @@ public sealed interface Observation extends Fact {
         Copy copy();
     }
 
-    /** The content of a file or directory that the node has received. It is recorded when it changes, and after each command. */
+    /**
+     * The content of a file or directory that the node has received. It is recorded when it changes, when the node
+     * restarts, and after each command.
+     */
     record Read(String name, Copy copy) implements Held {
         @Override
         public String text() {

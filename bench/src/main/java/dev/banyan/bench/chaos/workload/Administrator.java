@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 
 /** Enrols a temporary guest node, revokes it, and later kills it. Also records each node's view of the cluster. */
 final class Administrator extends Workload {
+    /** How long a guest runs before its revocation, and again after it. */
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(10);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
     private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);

@@ -32,7 +32,7 @@ final class Downloader extends Workload {
 
     private final Origin origin;
     private final Map<Content, Integer> versions = new HashMap<>();
-    /** The nodes that must have {@link #CACHED} in their caches. */
+    /** The nodes that cached {@link #CACHED} at the start. They must still have it, unless it was evicted. */
     private final List<Node> holders = new ArrayList<>();
 
     /** Starts the origin, and has every node cache one file. */

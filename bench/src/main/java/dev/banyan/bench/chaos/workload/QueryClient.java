@@ -53,7 +53,7 @@ final class QueryClient extends Workload {
         String question = "q" + ++questionCount;
         int before = memberCount(node);
         long start = context.now();
-        // Count the members during the query too. A member may be absent only between the other two counts.
+        // Count the members during the query too, because one might leave and return between the other two counts.
         CompletableFuture<Integer> during = CompletableFuture.supplyAsync(
                 () -> memberCount(node),
                 CompletableFuture.delayedExecutor(RECOUNT_DELAY_MILLIS, TimeUnit.MILLISECONDS));

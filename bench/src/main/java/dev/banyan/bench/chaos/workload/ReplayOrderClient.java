@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * random nodes to the durable topics of {@link Published#LEDGER_TOPICS}, and replays all messages with a slow consumer.
  */
 final class ReplayOrderClient extends Workload {
-    /** The difference between the clocks of two consecutive nodes. */
+    /** The step between the nodes' clock offsets. The offsets repeat after {@link #SKEW_STEPS} nodes. */
     private static final Duration SKEW = Duration.ofSeconds(10);
 
     private static final int SKEW_STEPS = 4;
@@ -45,7 +45,7 @@ final class ReplayOrderClient extends Workload {
         this.publishers = publishers;
     }
 
-    /** Publishes and replays with skewed clocks. Call it before the faults, which excuse most reordering. */
+    /** Publishes and replays, skewing clocks if possible. Call it before the faults, which excuse most reordering. */
     void runWithSkewedClocks() throws IOException {
         List<Node> nodes = context.nodes();
         Parallel.forEach(nodes, node -> publishers.forEach(publisher -> publisher.post(node)));

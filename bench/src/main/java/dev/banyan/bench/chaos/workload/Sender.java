@@ -113,7 +113,7 @@ abstract class Sender extends Workload {
         private static final Content DIRECTORY = new Content("site", Content.PATCHABLE_BYTES / 3, true);
         private static final Content LARGE = new Content("model", 1_500 << 10, false);
         private static final int INBOX_BYTES = 1_000 << 10;
-        /** The number of recent inbox files that are watched. Sources no longer offer the older ones. */
+        /** The number of recent inbox files that are watched. The nodes no longer offer the older ones. */
         private static final int INBOX_FILES_MAX = 40;
 
         private final Deque<Content> inbox = new ArrayDeque<>();

@@ -7,7 +7,7 @@ import java.util.Deque;
 
 /** Keeps the latest files and directories that a workload has sent or deployed, and deletes older ones. Not thread-safe. */
 final class Sources {
-    /** A node reads a source while offering it. The offer is assumed to have ended after this many newer sources. */
+    /** A node reads a sent file while offering it. The offer is assumed to have ended after this many newer files. */
     private static final int KEPT_MAX = 300;
 
     /** The limit when a large file is added. It is lower because a newer version ends such a file's offer. */

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A client of a chaos run that repeats one kind of operation. Its methods are called by one thread at a time. They
- * record the errors that nodes return in the history, and throw {@link IOException} only if the harness cannot access
- * its own files.
+ * A client of a chaos run that repeats one kind of operation. Unless marked thread-safe, its methods are called by one
+ * thread at a time. They record the errors that nodes return in the history, and throw {@link IOException} only if the
+ * harness cannot access its own files.
  */
 abstract class Workload {
     final WorkloadContext context;
@@ -25,12 +25,12 @@ abstract class Workload {
         this.features = List.of(features);
     }
 
-    /** Performs one operation. It is called repeatedly while faults occur. */
+    /** Performs one operation. It is called repeatedly during the faults, and then as {@link #features} describes. */
     abstract void step() throws IOException;
 
     /** Records the nodes' current state. It is called repeatedly after the faults, until the nodes have converged. */
     void observe() throws IOException {}
 
-    /** Performs a last operation, which must succeed on all members. It is called once, after convergence. */
+    /** Performs the last operations, which must work on all members. It is called once, after convergence. */
     void finish() throws IOException {}
 }

@@ -21,7 +21,7 @@ import java.util.stream.StreamSupport;
  * @param random not shared with other workloads
  */
 record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, Period faultPhase, Random random) {
-    /** The timeout of a command until the fault phase ends. It models an operator who gives up. */
+    /** The timeout of a command until the faults end. It models an operator who gives up. */
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(45);
 
     /** The timeout after the faults. It is long, because a command must then succeed even on a busy machine. */

@@ -191,7 +191,7 @@ public final class Workloads {
         files.poll();
     }
 
-    /** Performs the last operation of each workload, in parallel. */
+    /** Performs the last operations of all workloads, which run in parallel. */
     public void finish() {
         Parallel.forEach(workloads, Workload::finish);
     }

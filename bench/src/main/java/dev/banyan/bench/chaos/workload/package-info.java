@@ -1,4 +1,4 @@
-/** The clients of a chaos run, one class per feature. A client records results without checking them. */
+/** The clients of a chaos run. They record what they see, and leave it to the checker to find violations. */
 @NullMarked
 package dev.banyan.bench.chaos.workload;
 

@@ -52,7 +52,7 @@ public class BanyanPeer implements Peer {
             publisher = new LoadPublisher(createPublisher(ownNode.topic()));
             publisher.awaitSubscribers(contacts.size() - 1);
         } else {
-            // As with JGroups, the library's receiving thread calls the Receiver. The Receiver detects gaps
+            // Banyan's event loop calls the Receiver, as JGroups' own thread does. The Receiver detects gaps
             // itself, so the library's reports of gaps are ignored here.
             Await.result(
                     ownNode.topic()

@@ -79,6 +79,7 @@ final class FanoutCrew implements AutoCloseable {
         return turn;
     }
 
+    /** Opens the peers of all workers, and waits until they are connected. */
     private void open() {
         Certificates authority = contestant.needsCertificates() ? new Certificates(harness.scratch()) : null;
         List<CompletableFuture<Reading<PeerHost.Opened>>> opening = new ArrayList<>();
@@ -156,6 +157,7 @@ final class FanoutCrew implements AutoCloseable {
         return Worker.callAll(subscribers(), host -> host.drain(end));
     }
 
+    /** Computes a turn's results from each worker's readings at the beginning and end of the measurement. */
     private FanoutTurn turn(
             List<Reading<Tally.State>> begin,
             List<Reading<Tally.State>> end,

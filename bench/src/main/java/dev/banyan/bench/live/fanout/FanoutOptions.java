@@ -143,7 +143,7 @@ public record FanoutOptions(
     private static final long RATE_MAX = 10_000_000;
     private static final Duration DEFAULT_WARM_UP = Duration.ofSeconds(15);
 
-    /** The longest warm-up in later rounds, and the default of the first one after {@code --first-warm-up}. */
+    /** The longest warm-up in later rounds, and the default of the first if {@code --first-warm-up} is set. */
     private static final Duration SHORT_WARM_UP = Duration.ofSeconds(3);
 
     public FanoutOptions {

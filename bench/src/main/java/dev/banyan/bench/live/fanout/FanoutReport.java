@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  * @param mode {@code fixed-rate}, or {@code closed-loop} if the publisher sends as fast as the subscribers accept
  * @param perSecond the publisher's rate in messages per second; 0 for {@code closed-loop}
  * @param messagesAheadMax how far the publisher may lead the slowest subscriber; 0 for no limit
+ * @param windowSeconds the duration of each measurement
  * @param tuned whether the JVMs ran with the JVM options and the CDS archive of {@code banyan node}
  * @param linkBitsPerSecond the bandwidth of each process; 0 on the loopback interface
- * @param contestants the measured systems by name, in the order of their turns (one measurement each per round)
- * @param banyan Banyan's figures relative to the other systems; null unless both Banyan and another system were measured
+ * @param contestants the selected systems by name, in the order of their turns (one measurement each per round)
+ * @param banyan compares {@code banyan}, or else {@code banyan-durable}, with the others; null unless both sides ran
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FanoutReport(

@@ -6,9 +6,9 @@ import dev.banyan.bench.live.Latencies;
  * The results of one turn: a single measurement of one of the compared systems.
  *
  * @param startSeconds from the start of the processes until the first message was at every subscriber; NaN if the
- *     processes were started for an earlier turn
+ *     processes were started for an earlier turn, and infinite if a subscriber received nothing
  * @param slowestPerSecond messages per second at the slowest subscriber
- * @param cpuSeconds CPU time of all processes together
+ * @param cpuSeconds CPU time of all processes together during the measurement
  * @param residentBytes resident memory of all processes at the end of the measurement; 0 if the system does not report
  *     it
  * @param deliveries messages delivered to all subscribers together

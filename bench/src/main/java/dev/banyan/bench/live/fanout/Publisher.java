@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Publisher {
     /** Linux's default timer slack, and so the shortest effective sleep. */
     private static final long POLL_NANOS = 50_000;
-    /** Publishing fails if the window is full and the slowest subscriber makes no progress for this long. */
+    /** Publishing fails if the slowest subscriber lags by {@link Pace#aheadMax} and does not advance for this long. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final Peer peer;

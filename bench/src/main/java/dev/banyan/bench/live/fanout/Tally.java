@@ -32,7 +32,8 @@ final class Tally implements Peer.Receiver {
      *
      * @param received the number of distinct messages since {@link #beginTurn}
      * @param next the highest received number plus one
-     * @param latencies the latencies of the measurement window, {@linkplain Latencies#encoded encoded}
+     * @param latencies the latencies of the measurement window, {@linkplain Latencies#encoded encoded}; empty at its
+     *     start
      * @param begun whether any message has ever arrived
      * @param firstAtNanos the {@link System#nanoTime} of the first arrival
      */
@@ -41,7 +42,7 @@ final class Tally implements Peer.Receiver {
     /** The counts of {@link SequenceCheck} for one turn. */
     record Anomalies(long lost, long repeated, long reordered) {}
 
-    /** Begins a turn (a warm-up and a measurement window) whose first message has the number {@code first}. */
+    /** Resets the counts whenever publishing starts in a turn. {@code first} is the number of the next message. */
     void beginTurn(long first) {
         locked(() -> {
             sequence = new SequenceCheck(first);

@@ -57,7 +57,7 @@ public record FetchBenchOptions(
     private static final double ESTIMATED_STARTUP_SECONDS = 30;
     private static final double ESTIMATED_BYTES_PER_SECOND = 80e6;
 
-    /** A group of measurements that share their nodes. */
+    /** A group of related measurements, with the programs that they need. */
     public enum Case {
         GET("nginx curl openssl cmp"),
         SEND("cmp"),

@@ -16,7 +16,7 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
     private static final int LAYER_BYTES = 100_000;
     private static final Duration ROUND_TRIP = Duration.ofMillis(50);
 
-    /** Two ports that lead to the registry: {@code near} without a delay, and {@code far} through the {@link DelayingProxy}. */
+    /** The ports of the registry or a mirror. Only {@code far} reaches the registry via the {@link DelayingProxy}. */
     private record Endpoints(int near, int far) {}
 
     void run() throws IOException {

@@ -69,7 +69,7 @@ public record NodeBenchOptions(
     /** The estimated start time of one node; nodes start one at a time. */
     private static final double START_SECONDS = 5;
 
-    /** The estimated time of the four diagnostic commands that read the memory use of one JVM. */
+    /** The estimated time of the {@code jcmd} commands that inspect one JVM. */
     private static final double MEMORY_SECONDS = 2;
 
     /** The estimated time of one run of {@code banyan status}. */

@@ -170,7 +170,7 @@ final class NodeTurn implements AutoCloseable {
         return values.isEmpty() ? null : Summary.of(values, Number::doubleValue, DIGITS);
     }
 
-    /** Returns named commands that request the last member's status; empty unless the contestant is Banyan. */
+    /** Returns named commands that request the last member's status; empty except for {@link Contestant#BANYAN}. */
     Map<String, List<String>> statusCommands() throws IOException {
         Map<String, List<String>> commands = new LinkedHashMap<>();
         if (contestant == Contestant.BANYAN) {

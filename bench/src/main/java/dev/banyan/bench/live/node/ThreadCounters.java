@@ -1,7 +1,7 @@
 package dev.banyan.bench.live.node;
 
 /**
- * The counters of one thread.
+ * The counters of one thread, or a sum or difference of such counters.
  *
  * @param wakeUps voluntary context switches, each of which requires a later wake-up
  */

@@ -31,7 +31,7 @@ final class MemoryWatch {
      *
      * @param heapBytes including garbage
      * @param liveHeapBytes the heap in use after a collection
-     * @param directBytes the direct memory of the JDK and of Netty
+     * @param directBytes the JDK's direct and memory-mapped buffers, and Netty's direct memory
      */
     record Peak(long heapBytes, long liveHeapBytes, long directBytes) {}
 

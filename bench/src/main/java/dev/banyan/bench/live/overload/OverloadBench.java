@@ -65,7 +65,7 @@ public final class OverloadBench {
         return subscriberJvms;
     }
 
-    /** There is one phase per constant. A frozen child's process is suspended. */
+    /** How the children behave in each phase, in order. A frozen child's process is suspended. */
     private enum ChildBehaviour {
         FAST,
         SLOW,

@@ -42,8 +42,8 @@ public final class RepairBench {
     private static final Duration TREE_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     /**
-     * Uses huge pages, with which a killed process releases its memory three times as fast; only then are its sockets
-     * closed. Unrecognized options are ignored, because only Linux JVMs have the huge-page option.
+     * A killed process's sockets are closed only after its memory is released, which huge pages make three times as
+     * fast. Unrecognized options are ignored, because only Linux JVMs have the huge-page option.
      */
     private static final Jvm JVM = Jvm.tuned(
             "-Xms160m", "-Xmn96m", "-Xmx384m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages");
@@ -173,6 +173,7 @@ public final class RepairBench {
                         + " messages per second on this machine; lower --rate");
     }
 
+    /** Does one run: warms up, injects the fault, and checks the subscribers' messages and the receipts. */
     private RepairReport.Run run(Worker<RepairNode> publisher, Duration warmUpMax) {
         long first = warmUp(publisher, warmUpMax);
         Victim victim = Victim.of(publisher.call(host -> host.node.tree()));

@@ -16,6 +16,7 @@ import java.util.function.ToLongFunction;
  *     over 100 ms between the receipt and the message
  * @param receiptsAheadMillis the longest time by which a receipt preceded its message at a listener; this is not a
  *     defect, because a receipt only means that the listener's node has the message
+ * @param missingReceipts the requested receipts that failed or did not reach the publisher
  * @param longestStallMillis summarizes each run's longest wait for a message at any subscriber, measured from just
  *     before the fault
  * @param stallMillisOf9In10 the 90th percentile of the runs' longest waits
@@ -46,8 +47,8 @@ public record RepairReport(
      * One fault and its effects.
      *
      * @param orphans the number of the victim's children at the time of the fault
-     * @param noticedMillis from the fault until the last orphan had detected the fault
-     * @param attachedMillis from the fault until the last orphan had a new parent
+     * @param noticedMillis from the fault until every subscriber that lost its parent had detected the loss
+     * @param attachedMillis from the fault until each of those subscribers had a parent again
      */
     public record Run(
             String victim,

@@ -123,7 +123,7 @@ public final class HtmlReport {
         plots.add(control);
     }
 
-    /** Plots a metric by group size, for Banyan's tree and for each protocol as published. Omits null values. */
+    /** Plots a metric by group size, for Banyan's tree and for the forwarding of each paper. Omits null values. */
     private Plot versusMembers(
             String title,
             String unit,

@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Everything that a client needs to use a node's remote admin port. Only {@link #encode} reveals the secret.
+ * Everything that a client needs to use a node's remote port. {@link #toString} omits the secret.
  *
  * @param addresses the alternative addresses of one node, as {@code host:port}, to be tried in order
  * @param grant the name of the {@link Grant} that defines the client's permissions
- * @param secret 64 hexadecimal digits; empty for an OIDC grant, whose client logs in with an OIDC token
+ * @param secret 64 hexadecimal digits; empty for an OIDC grant, whose client logs in with an ID token
  */
 public record AccessToken(List<String> addresses, ServerPin pin, String grant, Optional<String> secret) {
     /** The environment variable that holds a token. */
@@ -73,6 +73,7 @@ public record AccessToken(List<String> addresses, ServerPin pin, String grant, O
         return new AccessToken(List.of(in.readUTF().split(",", -1)), pin, grant, secret);
     }
 
+    /** Reads a count and that many 32-byte values (key IDs, or the secret), and returns them in hexadecimal. */
     private static List<String> readHashes(DataInputStream in) throws IOException {
         List<String> hashes = new ArrayList<>();
         for (int count = in.readUnsignedByte(); count > 0; count--) {

@@ -12,7 +12,7 @@ import java.time.Instant;
  * @param address the IP address of the client
  * @param name the deployments, sent files or image repositories that the request names, separated by commas
  * @param result {@link #OK}, {@link #FAILED} or {@link #REFUSED}
- * @param detail the reason for a failure or refusal, or what a new grant allows
+ * @param detail the reason for a failure or refusal, a summary of a success, or what a new grant allows
  */
 public record AuditEntry(
         long timeMillis,

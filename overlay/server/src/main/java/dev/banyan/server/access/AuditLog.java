@@ -42,7 +42,7 @@ public final class AuditLog {
     public enum Part {
         /** Grant changes, written by CLI commands under {@link AccessDirectory#locked}. The node writes other parts. */
         GRANTS,
-        /** Actions that a grant allowed. */
+        /** Requests that a grant allowed, even if they failed. Only routes with an audit action are logged. */
         ACTIONS,
         /** Refusals of authenticated clients. */
         REFUSALS,
@@ -68,7 +68,10 @@ public final class AuditLog {
         this.fileBytesMax = fileBytesMax;
     }
 
-    /** Appends an entry. It survives a crash of the process, but is not synced to the disk. */
+    /**
+     * Appends an entry, unless it is anonymous and exceeds the rate limit. The entry survives a crash of the process,
+     * but is not synced to the disk.
+     */
     public synchronized void append(Part part, AuditEntry entry) throws IOException {
         if (part != Part.ANONYMOUS || passesRateLimit(entry)) {
             write(part, entry);

@@ -88,12 +88,13 @@ public final class Authenticator {
         });
     }
 
-    /** Returns the caller, or throws an {@link UnauthenticatedException} if the caller has expired or its grant has been removed. */
+    /** Throws {@link UnauthenticatedException} if the caller has expired, or its grant was removed or replaced. */
     public Caller revalidate(Caller caller) {
         grant(caller.grant().name(), caller.grant().id());
         return requireUnexpired(caller);
     }
 
+    /** Throws an {@link UnauthenticatedException} if the grant with this ID has been removed or replaced. */
     private Grant grant(String name, String id) {
         return grant(name).filter(grant -> grant.id().equals(id)).orElseThrow(() -> invalidTokenError(name));
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * An authenticated client of the node's remote API port. Its grant lists the permitted verbs (actions), names,
+ * An authenticated client of the node's remote port. Its grant lists the permitted verbs (actions), names,
  * environments and members. The {@code require} methods throw a {@link ForbiddenException} if the check fails.
  *
  * @param subject the grant's name, followed by the identity from the ID token if the grant has an OIDC issuer

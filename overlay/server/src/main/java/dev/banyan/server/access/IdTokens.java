@@ -64,7 +64,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
     /** Applies to {@code nbf}, so that a new token is accepted even if the node's clock is behind the issuer's. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
 
-    /** Returns the claims of a token that the grant accepts. For the errors, see {@link Authenticator#openSession}. */
+    /** Returns an accepted token's claims. Throws, or fails with, the errors of {@link Authenticator#openSession}. */
     CompletionStage<JWTClaimsSet> verify(Grant grant, String jwt) {
         OidcTrust trust = Objects.requireNonNull(grant.oidc());
         SignedJWT token = parse(grant, jwt);
@@ -76,6 +76,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
         return claims.thenApply(verified -> requireValidClaims(grant, trust, verified));
     }
 
+    /** Parses a token, and checks its algorithm, type and issuer, but not its signature. */
     private static SignedJWT parse(Grant grant, String jwt) {
         SignedJWT token;
         String issuer;
@@ -163,7 +164,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
             throw refusal(
                     grant, "is for the audience " + quoted(claims.getAudience()) + ", not " + quoted(trust.audience()));
         }
-        // OpenID Connect Core, 3.1.3.7: refuse an audience that the grant lacks; it could replay the token here.
+        // OpenID Connect Core, 3.1.3.7: refuse unlisted audiences, any of which could replay the token here.
         for (String audience : claims.getAudience()) {
             if (!trust.audience().equals(audience)
                     && !matches(trust.claims().getOrDefault("aud", List.of()), audience)) {

@@ -16,7 +16,7 @@ import java.util.Optional;
  *
  * @param host address to listen on
  * @param addresses the 1 to 8 addresses, as {@code host:port}, at which clients reach the port
- * @param supplied the operator's certificate, if the port presents one instead of the node's own
+ * @param supplied the operator's certificate, if any; the port then presents no other
  * @param uploadBytesMax the size limit of one upload
  */
 public record RemoteSettings(

@@ -9,7 +9,7 @@ public final class UnauthenticatedException extends RuntimeException {
 
     private final @Nullable String grant;
 
-    /** @param grant the name of the grant (a credential with its permissions) that the client claims, if any */
+    /** @param grant the name of the {@link Grant} that the client claims, if any */
     public UnauthenticatedException(@Nullable String grant, String message) {
         super(message, null, false, false);
         this.grant = grant;

@@ -11,9 +11,9 @@ import java.util.Optional;
  *
  * @param host address to listen on
  * @param port port to listen on; 0 for any free port
- * @param requestLimitBytes maximum size of a request body
+ * @param requestLimitBytes maximum size of a request body; uploads have their own limits
  * @param requestTimeout timeout that applies separately to reading a request and to responding to it
- * @param streamLimit maximum number of concurrent long-lived requests
+ * @param streamLimit maximum number of concurrent long-lived requests, except those under {@code subscriberLimit}
  * @param readToken the read-only token, if one is configured
  * @param subscriberLimit maximum number of subscriptions that use Server-Sent Events or a topic token
  * @param topicTokens the tokens that allow only publishing and subscribing

@@ -28,17 +28,17 @@ public interface ImageBackend {
             String grantSelector,
             Consumer<String> authorize);
 
-    /** Returns the images by repository, the newest first. */
+    /** Returns the images grouped by repository, the newest of each repository first. */
     List<ImageLine> list();
 
-    /** Asks the members about a push ID. With {@code byDigest}, a tag moved by a later push is not a failure. */
+    /** Asks the members for their states in a push. With {@code byDigest}, a tag that has since moved is no failure. */
     CompletionStage<PushReport> status(String push, boolean byDigest);
 
     /**
      * Removes a tag, a digest or all tags of a repository, and returns what was removed.
      *
-     * @param grantSelector selects the members that the client may affect; empty for all. A push that targets other
-     *     members is kept
+     * @param grantSelector selects the members that the client may affect; empty for all. An image whose selector can
+     *     match other members is kept
      */
     CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String grantSelector);
 }

@@ -98,7 +98,7 @@ public interface TopicBackend {
     /** Copies this node's stored messages to a new file. */
     CompletionStage<DurableBackup> backUpStore(Path file);
 
-    /** Deletes a durable subscriber of this node, and returns whether it existed. */
+    /** Deletes a durable subscriber of this node, and returns whether it existed. Fails while the name is in use. */
     CompletionStage<Boolean> deleteDurableName(String name);
 
     /** Returns the maximum size of a published message. */

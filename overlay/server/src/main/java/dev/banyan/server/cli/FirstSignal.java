@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 /** Forwards the first termination signal to another receiver. A second signal stops the process immediately. */
 public class FirstSignal implements Signals.Receiver {
     /**
-     * The same signal within this time is a duplicate: timeout(1), for example, signals the process and then its group.
+     * The same signal within this time is ignored: timeout(1), for example, signals the process and then its group.
      */
     private static final Duration DUPLICATE_WINDOW = Duration.ofMillis(500);
 

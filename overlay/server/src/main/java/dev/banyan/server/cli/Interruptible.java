@@ -9,6 +9,7 @@ public final class Interruptible {
 
     /**
      * Runs {@code wait}, a blocking call that must throw {@link CommandFailedException} when its thread is interrupted.
+     * The signals remain redirected after this method returns.
      *
      * @param message the error message to report after a signal; it should say that the work continues
      */

@@ -2,7 +2,7 @@ package dev.banyan.server.cli;
 
 import java.time.Duration;
 
-/** The delay between the attempts of a polling command. */
+/** Pauses a command between polls or retries. */
 public final class Waiting {
     private Waiting() {}
 

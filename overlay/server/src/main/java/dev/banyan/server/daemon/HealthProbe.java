@@ -45,7 +45,7 @@ final class HealthProbe {
         });
     }
 
-    /** Returns the node's health. Also updates {@link Readiness}, which remembers whether the node has joined. */
+    /** Returns the node's health. Also updates {@link Readiness}, which remembers whether the node has arrived. */
     CompletionStage<Health> check() {
         // Read the membership first, so that if it shows the node as admitted, the other facts are no older.
         return node.cluster()

@@ -153,8 +153,8 @@ final class NodeTransfers implements TransferBackend {
                 .prefixAndTail(0)
                 .mapAsync(
                         1,
-                        // Leave the stream's dispatcher: send() can block until the node attaches, and attaching needs
-                        // that dispatcher.
+                        // Leave the stream's dispatcher: group.send() can block until the node attaches, and attaching
+                        // needs that dispatcher.
                         prefixAndTail -> CompletableFuture.completedFuture(prefixAndTail.second())
                                 .thenComposeAsync(
                                         content -> group.send(

@@ -30,7 +30,7 @@ record NodeUploads(
         implements UploadCommands.Node {
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(30);
 
-    /** Accepts uploads until the node ends. */
+    /** Opens the upload store, and returns the commands that use it. Removes expired uploads until the node ends. */
     static UploadCommands start(OverlayNode node, NodeAdmin backend, UploadLimits limits, List<String> addresses) {
         GroupMember group = node.member(node.settings().mainGroup());
         UploadStore store = new UploadStore(

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides the result of the health check. A node must be a cluster member and attached to the tree. A core node must also have
  * <i>arrived</i>: all core nodes reach it, and it is in their tree. Once it has arrived, this is not checked again until it rejoins the
- * cluster, so that one node's failure does not make the others unready. Thread-safe.
+ * cluster, so that one node's failure does not make the others unready. An edge node instead needs a seed that
+ * responds, a parent or a child. Thread-safe.
  */
 final class Readiness {
     /**
@@ -70,7 +71,7 @@ final class Readiness {
         return new Health(problems.isEmpty(), problems);
     }
 
-    /** Whether the tree of this node, which is a root, lacks or may lack the group's oldest core node. */
+    /** Whether the tree of this node, which is a root, lacks or may lack the group's oldest live core node. */
     private static boolean mayBeInSeparateTree(Facts facts, long memberForNanos) {
         List<String> live = facts.cluster().members().stream()
                 .filter(member ->

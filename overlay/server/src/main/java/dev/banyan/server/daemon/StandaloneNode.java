@@ -162,7 +162,7 @@ public final class StandaloneNode implements AutoCloseable {
         }
     }
 
-    /** Starts the certificate issuer if this node has one. Also called after a reload, so that a running node can become the issuer. */
+    /** Starts the issuer service if this node is the issuer. Repeated on reload, so a running node can become one. */
     private synchronized void startIssuerIfAbsent(
             Supplier<Optional<IssuerService>> open, IssuerSettings settings, Duration timeout) {
         if (issuer.isEmpty()) {

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class SubmittedTransfers {
     private static final Logger LOG = LoggerFactory.getLogger(SubmittedTransfers.class);
     private static final int LISTED_UNFINISHED_MAX = 20;
-    /** Smaller transfers do not give a useful rate. */
+    /** Smaller transfers do not give a useful value for {@link #lastBytesPerSecond}. */
     private static final long RATE_SAMPLE_BYTES_MIN = 1 << 20;
 
     private static final int BITS_PER_BYTE = 8;
@@ -146,7 +146,7 @@ final class SubmittedTransfers {
     }
 
     /**
-     * Changes the rate limit of a transfer.
+     * Changes the rate limit of a transfer. Returns its progress; empty if it is not registered.
      *
      * @throws OverlayException if the transfer has ended
      */
@@ -156,7 +156,7 @@ final class SubmittedTransfers {
     }
 
     /**
-     * Cancels a transfer or a download on all members.
+     * Cancels a transfer or a download on all members. Returns its progress; empty if it is not found.
      *
      * @throws OverlayException if it has ended
      */
@@ -269,6 +269,7 @@ final class SubmittedTransfers {
                 transfer.savings());
     }
 
+    /** Returns an estimate for a finished dry run, and otherwise {@link CrossSite#unmeasuredOrNull}. */
     private @Nullable CrossSite crossSiteTraffic(SendReport.@Nullable DryRun dryRun) {
         Map<String, String> sites = group.sites();
         CrossSite unmeasured = CrossSite.unmeasuredOrNull(sites);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client connection: passes its requests to the workers one at a time, and enforces the timeouts between requests. Runs on the event loop. */
+/** Passes one connection's requests to the workers one at a time, and enforces timeouts. Runs on the event loop. */
 @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);

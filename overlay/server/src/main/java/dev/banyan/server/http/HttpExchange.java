@@ -44,7 +44,7 @@ public final class HttpExchange implements Exchange {
     /** The size limit of a request body. */
     public static final int BODY_BYTES_MAX = 4 << 20;
 
-    /** What clients send unescaped but {@link URI} rejects or misreads, except brackets (escaped only in the path). */
+    /** Clients send these unescaped, but {@link URI} rejects or misreads them. The same holds for [ ] in the path. */
     private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
 
     /** A timed-out write is aborted only if the server is out of workers or connections, checked at this interval. */
@@ -124,7 +124,7 @@ public final class HttpExchange implements Exchange {
         return request.headers().getAll(name);
     }
 
-    /** The body of the request; empty if it exceeded {@link #BODY_BYTES_MAX}, or the server's remaining budget for bodies. */
+    /** The request body; absent only if it exceeded {@link #BODY_BYTES_MAX} or the server's budget for bodies. */
     public Optional<byte[]> requestBody() {
         return requestBody;
     }

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param requestTimeout from the first byte of a request, or from connecting, to the end of the request
  * @param idleTimeout from the end of a response to the first byte of the next request
  * @param writeTimeout how long one write may wait for a client that does not read; enforced only while the server is
- *     full
+ *     at {@code connectionsMax}, or requests wait for a handler
  */
 public record HttpLimits(
         int connectionsMax,

@@ -49,7 +49,7 @@ public final class MirrorServer implements AutoCloseable {
     /**
      * Binds the configured ports, if any, and starts serving.
      *
-     * @param downloads downloads and shares manifests and blobs
+     * @param downloads downloads manifests, blobs and HTTP files through the group
      * @throws OverlayException if a port cannot be bound
      */
     public static MirrorServer start(

@@ -33,7 +33,7 @@ public final class FieldReader {
         return value;
     }
 
-    /** Reads a text without control characters, which is therefore safe to log. */
+    /** Reads a text, and rejects it if it contains a control character. The result is therefore safe to log. */
     public String text() {
         String value = new String(bytes(), StandardCharsets.UTF_8);
         if (value.chars().anyMatch(Character::isISOControl)) {

@@ -124,7 +124,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
         return Normalizer.normalize(name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT), Normalizer.Form.NFD);
     }
 
-    /** Returns the file at this absolute path if its name on disk differs, for example in letter case. Blocking. */
+    /** Returns the listed path of the file at this absolute path, if the names differ, such as in case. Blocking. */
     public static Optional<Path> findAlias(Path target) throws IOException {
         Path directory = target.getParent();
         if (directory == null || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {

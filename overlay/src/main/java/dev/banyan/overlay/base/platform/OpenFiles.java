@@ -82,7 +82,7 @@ public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
         }
     }
 
-    /** Whether a visible process uses this directory, or anything below it. Blocking. */
+    /** Whether {@link #paths} contains this directory's real path, or anything below it. Blocking. */
     public boolean isInUse(Path directory) {
         try {
             String real = directory.toRealPath().toString();

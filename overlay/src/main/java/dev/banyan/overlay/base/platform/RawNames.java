@@ -35,6 +35,7 @@ public final class RawNames {
         return target.isAbsolute() && NAMES_ARE_BYTES && !raw.startsWith("/") ? "/" + raw : raw;
     }
 
+    /** The raw form of a whole path. If the path is absolute, the result may lack the leading slash. */
     private static String ofRelative(Path name) {
         String text = name.toString().replace(File.separatorChar, '/');
         if (isAscii(text)) {

@@ -139,7 +139,9 @@ public final class RootAccess {
                         Files.readAttributes(model, PosixFileAttributes.class).group()));
     }
 
-    /** Resolves the symbolic links in a path, which need not exist. Throws as described for {@link #refuseForeignLinks}. */
+    /**
+     * Resolves the links in a path, which need not exist. Throws like {@link #refuseForeignLinks}, even if not root.
+     */
     static Path resolveTrustedLinks(Path path) throws IOException {
         Path absolute = path.toAbsolutePath();
         Path real = Objects.requireNonNull(absolute.getRoot());

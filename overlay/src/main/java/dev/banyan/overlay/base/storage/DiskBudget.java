@@ -34,6 +34,7 @@ public final class DiskBudget {
     /** An eviction frees an extra 1/16 of the reserve, so that not every small download needs an eviction. */
     private static final int RESERVE_HEADROOM_DIVISOR = 16;
 
+    /** Likewise, an eviction to stay within the limit frees an extra 1/256 of the limit. */
     private static final int LIMIT_HEADROOM_DIVISOR = 256;
 
     /** For this long after the content was measured, claims that fit below the limit are granted without measuring it again. */
@@ -112,7 +113,7 @@ public final class DiskBudget {
         claims.remove(claim.file, claim);
     }
 
-    /** The free space at a directory beyond the reserve and all claims; negative if the reserve is breached. */
+    /** The free space at a directory less the reserve and all claims; may be negative, and is huge if unknown. */
     public long spareBytes(Path directory) {
         return spareBytes(FileSystemSpace.of(directory), _ -> true);
     }
@@ -156,6 +157,7 @@ public final class DiskBudget {
         }
     }
 
+    /** The fast path: grants the claim only if that needs neither an eviction nor a new measurement of the content. */
     private synchronized boolean tryGrant(SpaceClaim claim, long bytes) {
         long moreBytes = bytes - (claims.containsKey(claim.file) ? claim.remainingBytes() : 0);
         boolean isKnownToFitLimit = settings.limitBytes() == 0
@@ -242,7 +244,7 @@ public final class DiskBudget {
         }
     }
 
-    /** Creates the error. Its message is short, because a member's transfer result carries at most 200 characters. */
+    /** The message is short, because a member's transfer result carries at most 200 characters. */
     private NoSpaceException diskFull(SpaceClaim claim, long bytes, Predicate<SpaceClaim> countedClaims) {
         FileSystemSpace space = FileSystemSpace.of(claim.directory);
         long reserveBytes = settings.reserveOf(space.sizeBytes());
@@ -285,7 +287,10 @@ public final class DiskBudget {
         return items().filter(item -> item.kind().isContent()).toList();
     }
 
-    /** Evicts if permitted and necessary, and returns whether the content plus {@code moreBytes} is then within the limit. */
+    /**
+     * Evicts if permitted and necessary, and returns whether the content plus {@code moreBytes} is then within the
+     * limit. If eviction cannot achieve that, evicts only if {@code evenIfInsufficient}.
+     */
     private boolean evictBeyondLimit(
             List<StoredItem> content, long moreBytes, boolean mayEvict, boolean evenIfInsufficient) {
         ItemSizes sizes = new ItemSizes(content);

@@ -3,7 +3,7 @@ package dev.banyan.overlay.base.storage;
 import java.io.IOException;
 import java.util.regex.Pattern;
 
-/** Content does not fit, even after eviction. The message says what uses the space. */
+/** Content does not fit, and eviction cannot make enough room. The message says what uses the space. */
 public final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -85,8 +85,8 @@ public record StorageUsage(long bytes, long limitBytes, List<Disk> disks, List<E
 
     /** Sums items by kind and name, the largest first. Walks all their files. */
     static List<Entry> entriesOf(List<StoredItem> items) {
-        // A shared file counts for the first item that has it. Put protected items first, so that their files do not
-        // count as evictable.
+        // A hard-linked file counts for the first item that has it. Put protected items first, so that their files do
+        // not count as evictable.
         ItemSizes sizes = new ItemSizes(items.stream()
                 .sorted(Comparator.comparing(StoredItem::isEvictable)
                         .thenComparing(StoredItem::kind)

@@ -8,7 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A feature that starts on first use, so that a node neither loads nor runs the code of unused features. Thread-safe.
+ * A feature, or any other value, that is created (started) on first use. A node thus neither loads nor runs the code of
+ * unused features. Thread-safe.
  *
  * <p>The factory runs on the first user's thread, which may be an event loop, while other callers wait. It must not wait for another
  * thread, and features must not start each other in a cycle. If the factory throws, the next use calls it again.

@@ -58,7 +58,7 @@ public final class ContentSupply {
     private final Questions<DeployMessages.SendRequest, String> sendQuery;
     private final Set<String> suppliesBeingPlanned = ConcurrentHashMap.newKeySet();
 
-    /** The name of each transfer in progress. A name occurs several times if the version is sent in several transfers. */
+    /** The supply name of each transfer in progress. It repeats if a version is sent in several transfers. */
     private final Queue<String> suppliesBeingSent = new ConcurrentLinkedQueue<>();
 
     /** @param demand returns this member's need for a version; must not block */

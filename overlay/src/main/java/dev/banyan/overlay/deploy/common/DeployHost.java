@@ -44,7 +44,7 @@ public interface DeployHost {
     /** Returns the sender that starts transfers. It changes when the node rejoins the group. */
     ReleaseSender sender();
 
-    /** Creates an unnamed temporary file. */
+    /** Creates an unnamed temporary file. {@code name} appears only in error messages. */
     FileChannel temporaryFile(String name);
 
     /** The bytes that compression, reuse and patches saved on this node in the last transfer of this name, if known. */

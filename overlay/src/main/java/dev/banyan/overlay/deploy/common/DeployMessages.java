@@ -66,7 +66,7 @@ public final class DeployMessages {
     }
 
     /**
-     * A member's request for a version. The root forwards it to all members, to locate holders and recipients.
+     * A request for a version, which the root forwards to all members to locate holders and recipients; or a lookup.
      *
      * @param generation for {@link Purpose#DEPLOYMENT}, the ID of the generation that needs the version; otherwise
      *     empty

@@ -117,7 +117,7 @@ public final class DeploySource implements Closeable {
         }
     }
 
-    /** Validates an upload and returns it as a source. The file system is not consulted. */
+    /** Validates an upload and returns it as a source. Reads only the upload, and scans no local path. */
     public static DeploySource ofUpload(UploadedVersion upload, DirectoryOptions options, List<String> sharedPaths)
             throws IOException {
         SentDirectory scanned = SentDirectory.ofStream(
@@ -326,6 +326,7 @@ public final class DeploySource implements Closeable {
         return Objects.requireNonNull(digest.get());
     }
 
+    /** Writes the chunks of the manifest first, and then the other chunks that cannot be reused. */
     private void write(TransferHeader header, DirectoryCopy copy, SpaceClaim claim) throws IOException {
         int manifestChunks = (int) ((scanned.header().manifestBytes() - 1) / header.chunkBytes()) + 1;
         BitSet chunks = new BitSet();

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread on which the state machines of a group's deployments run. It exits when idle. Tasks may block briefly, for a small write. Thread-safe. */
+/** The thread of a group's deployments or images. It exits when idle. Tasks may block on small writes. Thread-safe. */
 public final class DeployThread implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(DeployThread.class);
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);

@@ -126,8 +126,8 @@ public final class DeployedVersions {
     }
 
     /**
-     * Reads the copies of a version until one proves intact, and records their modifications. If a result cannot be
-     * recorded on disk, stops and returns the modification found, if any.
+     * Reads the copies of a version until one proves intact, and records their modifications on disk. Returns a
+     * modification only if it cannot be recorded; any failure to record a result ends the verification.
      */
     public Optional<String> verify(VersionId id) throws IOException {
         Set<Integer> checkedCopyNumbers = new HashSet<>();

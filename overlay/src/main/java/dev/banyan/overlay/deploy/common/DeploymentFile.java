@@ -55,7 +55,7 @@ public record DeploymentFile(
         return new Follower.Stored(installed, lineage, environment, migrations);
     }
 
-    /** Whether the deployment still claims the name. After a removal, the file holds only the lineage. */
+    /** Whether the deployment still claims the name. After a removal, the file remains for its lineage. */
     public boolean isInUse() {
         return installed.isPresent() || !pinned.isEmpty();
     }

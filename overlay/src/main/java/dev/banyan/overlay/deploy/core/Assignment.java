@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 /**
  * A version and the members that it is deployed to.
  *
- * @param fingerprint equal for versions that differ only in their file times; empty if an earlier release of Banyan deployed the version
+ * @param fingerprint equal for versions that differ only in their file times; empty if unknown, as when an earlier
+ *     release of Banyan deployed the version
  * @param except selectors of the members from which a rollback has withdrawn the version
  */
 public record Assignment(String selector, Content content, String fingerprint, List<String> except) {

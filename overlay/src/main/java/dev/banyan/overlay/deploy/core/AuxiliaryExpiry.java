@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * @param isNeeded whether an image is exempt from expiry
  */
 public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) {
-    /** The minimum time for which an orphan is kept, so that its client can push the index or subject to which it belongs. */
+    /** A surplus orphan is kept at least this long, so that its client can push its index or subject. */
     static final Duration ORPHAN_GRACE_PERIOD = Duration.ofHours(1);
 
     @FunctionalInterface
@@ -73,7 +73,7 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
                                         && !isPushedAfterGracePeriod(other, image)));
     }
 
-    /** Whether {@code container} contains the manifest to which the auxiliary {@code image} belongs; empty if unknown. */
+    /** Whether {@code container} holds the image's subject, or the image itself if it has none; empty if unknown. */
     private Optional<Boolean> containsSubject(PushedImage container, PushedImage image) {
         if (container.tag().equals(image.tag())) {
             return Optional.of(false);

@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * An operator's commands on one deployment. Each returns the generation to add to the ledger, or throws {@link CommandRefusedException}.
+ * An operator's commands on one deployment. Each returns a new generation or the updated head, for the caller to
+ * record, or throws {@link CommandRefusedException}.
  *
  * @param survey taken just before the command, with the selector that applies after the command
  */
@@ -19,7 +20,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
      * The parts of an intent that do not follow from the ledger.
      *
      * @param id the unique ID of the new generation
-     * @param createdMillis wall clock, for display
+     * @param createdMillis wall clock; it does not affect the order of generations
      */
     public record Stamp(String id, long createdMillis, String message) {}
 
@@ -107,7 +108,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                         : ", and too few targets respond for a takeover; ");
     }
 
-    /** Fails if a migration might still be running on a silent member, because the next one could overlap with it. */
+    /** Fails if a migration's outcome is unknown or it runs on a silent member, because the next could overlap it. */
     private void requireNoRunningMigration(Migration migration) {
         if (migration.state() == Migration.State.UNKNOWN
                 || (migration.state() == Migration.State.RUNNING
@@ -182,7 +183,10 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 strategy.waveSize(survey.targets().size()));
     }
 
-    /** Makes each member revert to a version that was stable for it. No driver is needed: members switch on their own. */
+    /**
+     * Makes each member revert to a version that was stable for it, or only aborts an unfinished rollout that has no
+     * stable version. No driver is needed: members switch on their own.
+     */
     public Generation rollback(Stamp stamp, Rollback.Request request) {
         Generation head = requireLiveHead();
         Progress progress = head.progress();
@@ -300,8 +304,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     /**
-     * Makes this node the driver. Continues a rollout that is held after its canaries, and retries the failed members
-     * of a failed rollout.
+     * Continues an unfinished rollout, with this node as its driver. Promotes a rollout that is held after its
+     * canaries, and retries the failed members of a failed rollout.
      *
      * @param forgetOffline whether the targets that do not respond stop counting towards {@code --min-reachable}
      */

@@ -8,10 +8,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which image repositories a member downloads concurrently. A repository needs a turn to download. Repositories
- * that might share a large layer never have turns at the same time, so that layer is downloaded only once. A repository
- * whose download does not start in time loses its turn, and moves to the end of the queue. A pure state machine;
- * thread-safe, by synchronizing on itself.
+ * Decides which image repositories a member downloads concurrently. A repository needs a turn to download a large
+ * image. Repositories that might share a large layer never have turns at the same time, so that layer is downloaded
+ * only once. A repository whose download does not start in time loses its turn, and moves to the end of the queue. A
+ * pure state machine; thread-safe, by synchronizing on itself.
  */
 public final class DownloadQueue {
     /** The time after which a turn is lost if no download has started. It allows for a request and one retry. */
@@ -33,7 +33,7 @@ public final class DownloadQueue {
         }
     }
 
-    /** The repositories of which this member lacks an image, in queue order. */
+    /** The repositories that have a turn or wait for one, in queue order. */
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
     /** Queues a repository if it is new, expires and grants turns, and returns whether this repository has one. */
@@ -91,7 +91,7 @@ public final class DownloadQueue {
         }
     }
 
-    /** Removes a repository that needs no further download, and returns whether it was queued. */
+    /** Removes a repository whose download has ended or that needs no turn, and returns whether it was queued. */
     public synchronized boolean leave(long nowNanos, String repository) {
         boolean wasQueued = entries.remove(repository) != null;
         grantTurns(nowNanos);

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The versions of one deployment that a member wants, and its download attempts. One download serves all versions that
- * have the same files. A pure state machine, but synchronized, because any thread may report a transfer.
+ * The versions of one deployment or repository that a member wants, and its download attempts. Versions with the same
+ * files share one download. A pure state machine, but synchronized, because any thread may report a transfer.
  */
 public final class Downloads {
     /** The interval at which a member asks for content. One request makes the root serve all members that lack the content. */

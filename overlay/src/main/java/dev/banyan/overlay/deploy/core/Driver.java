@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A pure state machine; not thread-safe.
  */
 public final class Driver {
-    /** The time after which a member that does not activate or respond counts as failed. It exceeds the time to repair the tree. */
+    /**
+     * The time after which a member that does not activate or respond counts as failed. It exceeds the time to repair
+     * the tree, so status queries and verifications wait as long for late members.
+     */
     public static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
 
     /** The highest number of failures that a rollout may tolerate. The limit exists because the record names each failed member. */
@@ -72,7 +75,7 @@ public final class Driver {
     private int waveNumber;
     private OptionalLong waveEndNanos = OptionalLong.empty();
 
-    /** Whether so many targets have learned of this driver's takeover that the former driver can start no wave. */
+    /** Whether there was no takeover, or so many targets know of it that the former driver can start no wave. */
     private boolean hasFencedFormerDriver;
 
     /** @param deployers the names in {@code banyan.deploy.from}, in upper or lower case */
@@ -219,9 +222,9 @@ public final class Driver {
     }
 
     /**
-     * Updates {@link #awaitingHealth}, and returns whether all members whose health was undecided when the next step
-     * became due have recovered or failed. Members that later fail a check or miss one survey are not waited for,
-     * because a large fleet always has some such members.
+     * Updates {@link #awaitingHealth}, and returns whether all members whose health was undecided when the next wave or
+     * the completion became due have recovered or failed. Members that later fail a check or miss one survey are not
+     * waited for, because a large fleet always has some such members.
      */
     private boolean isHealthDecided(Survey survey) {
         Set<String> undecided = new TreeSet<>(switched);

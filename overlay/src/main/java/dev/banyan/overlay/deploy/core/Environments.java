@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 public record Environments(SortedMap<String, Ledger> ledgers, Predicate<String> matches) {
     public static final String DEFAULT_DISPLAY_NAME = "default";
 
-    /** The environments of a name that has never been deployed. */
+    /** No ledgers, and no selector matches: a follower that is given this value is not a target. */
     public static final Environments NONE = new Environments(new TreeMap<>(), _ -> false);
 
     public static String displayName(String environment) {

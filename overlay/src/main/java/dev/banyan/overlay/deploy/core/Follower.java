@@ -54,7 +54,7 @@ public final class Follower {
         void forgetDeployment(boolean deleteFiles);
     }
 
-    /** The hooks and the health check, as configured in {@code banyan.receive}. {@code HOOK} is the hook that runs after the switch. */
+    /** The hooks and the health check, from {@code banyan.receive} or a version. {@code HOOK} runs after the switch. */
     public enum Program {
         BEFORE_ROLLOUT,
         BEFORE_SWITCH,

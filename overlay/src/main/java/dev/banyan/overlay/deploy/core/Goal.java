@@ -93,7 +93,7 @@ record Goal(
                 .filter(generation -> generation.phase() != Progress.Phase.COMPLETE
                         && generation.intent().desired().equals(current.content()))
                 .isPresent();
-        // A rollback outside the member's scope is ignored if a later deployment has succeeded without the member.
+        // Ignore a rollback whose scope excludes the member, if a deployment has succeeded since its last activation.
         // Otherwise a member with no version to return to would count as undoing every such rollback.
         boolean isLeftOut = !matchesSelector.test(head.intent().scope())
                 && ledger.generations().stream()

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Decides from the runs of a health check whether a newly activated version is healthy. Not thread-safe. */
 final class HealthGate {
-    /** The pause between two runs. */
+    /** The pause between checks during the gate, and whenever else {@link HealthMonitor} needs a result soon. */
     static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long minHealthyNanos;

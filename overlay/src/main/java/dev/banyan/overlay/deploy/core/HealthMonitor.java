@@ -28,7 +28,7 @@ final class HealthMonitor {
         this.actions = actions;
     }
 
-    /** Forgets the results, including that of a running check, because the service is being replaced. */
+    /** Forgets the results, including that of a running check, when the service is replaced or no longer watched. */
     void reset() {
         checking = false;
         consecutiveFailures = 0;

@@ -97,7 +97,7 @@ public final class ImageCatalog {
                 .orElse(KEEP_ALL);
     }
 
-    /** Whether a tag is pinned. A new push of the tag inherits this by default. */
+    /** Whether a tag is pinned. A new push of the tag with the same selector inherits this. */
     public boolean isPinned(String repository, String tag, String selector) {
         return withRepositoryAndSelector(repository, selector)
                 .anyMatch(image -> image.tag().equals(tag) && image.pinned());
@@ -145,7 +145,7 @@ public final class ImageCatalog {
                         .toList();
     }
 
-    /** The images that expire. All tags of the newest {@code keep} digests and the newest {@code keep} pushes stay. */
+    /** The images that expire. Pinned tags stay, as do all tags of the newest {@code keep} digests and pushes. */
     private Stream<PushedImage> beyondKeepLimit(PushedImage newest, Retention retention) {
         int keep = retention.keep().orElse(newest.keep());
         List<PushedImage> candidates = withRepositoryAndSelector(newest.repository(), newest.selector())

@@ -20,7 +20,7 @@ public record Inspection(Presence presence, boolean isCurrent, String detail, Op
         MODIFIED,
         /** The member has the files, and waits for an image that the version needs. */
         AWAITS_IMAGE,
-        /** The version cannot be stored or activated under the name. */
+        /** The version cannot be inspected, stored or activated; {@code detail} says why. */
         BLOCKED
     }
 

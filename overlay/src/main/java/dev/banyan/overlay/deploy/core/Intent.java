@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param number one more than the highest number that the author knew; concurrent intents can share it
  * @param id unique, also among concurrent intents
- * @param createdMillis the author's wall clock, for display only
+ * @param createdMillis the author's wall clock; it does not affect the order of generations
  * @param stable the version to return to if this generation is reverted; a member's own can differ ({@link
  *     Ledger#stable})
  * @param stableSelector the selector of that version; the same as {@code selector} if there is none

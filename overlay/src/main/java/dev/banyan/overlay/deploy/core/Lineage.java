@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * generation.
  *
  * @param generation the ID of the generation that the member last activated, or of the removal that it last obeyed; empty if there is none
- * @param earlier the IDs of the generations that preceded it
+ * @param earlier the IDs of the generations that preceded it or were concurrent with it
  */
 public record Lineage(String generation, List<String> earlier) {
     /** The member has not acted on any generation. */

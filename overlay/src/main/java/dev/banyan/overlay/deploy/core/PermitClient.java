@@ -44,7 +44,7 @@ final class PermitClient {
         }
     }
 
-    /** Reports a failed activation, and keeps reporting it, so that other members do not activate the version. */
+    /** If a permit was requested, keeps reporting a failed activation, so that others do not activate the version. */
     void reportFailure(long nowNanos) {
         setUse(Permits.Use.FAILED);
         nextRequestNanos = nowNanos;

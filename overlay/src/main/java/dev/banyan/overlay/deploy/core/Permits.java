@@ -12,10 +12,11 @@ import java.util.concurrent.TimeUnit;
  * runs at the root of the tree, so it needs no driver. A permit controls the time of a switch, never the version, and
  * so needs no signature.
  *
- * <p>Permits are leases. A new root learns of the existing ones from their renewals. A pure state machine; one thread.
+ * <p>Permits are leases. A new root learns of the existing ones from their renewals. A pure state machine; not
+ * thread-safe.
  */
 public final class Permits {
-    /** The interval at which a member renews its permit. */
+    /** The interval at which a member renews its permit, repeats an unanswered request, or reports its failure. */
     static final long RENEW_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -86,7 +87,7 @@ public final class Permits {
         becameRoot(nowNanos);
     }
 
-    /** Suspends new grants for a fixed time, in which members can renew the permits that the former root granted. */
+    /** Suspends new grants until a fixed delay after the given time, so that members can renew earlier permits. */
     public void becameRoot(long nowNanos) {
         suspendedUntilNanos = nowNanos + RENEWAL_WAIT_NANOS;
     }

@@ -66,11 +66,11 @@ public record Progress(
         HELD,
         /** An operator has paused the rollout, or the outcome of its migration is unknown. */
         PAUSED,
-        /** The rollout has stopped because too many members have failed. No member is reverted. */
+        /** The rollout has stopped because the migration or too many members have failed. No member is reverted. */
         FAILED,
-        /** The desired version is stable. */
+        /** The rollout has succeeded. A rollback or removal starts in this phase, before any member has acted. */
         COMPLETE,
-        /** Too many members have failed, or an operator has ended the rollout. All members return to their stable versions. */
+        /** The rollout has failed, or an operator has ended it. All members return to their stable versions. */
         ABORTED;
 
         /** Whether the rollout proceeds without an operator, as soon as enough targets respond. */

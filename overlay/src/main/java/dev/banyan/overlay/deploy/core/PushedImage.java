@@ -14,7 +14,6 @@ import java.util.HexFormat;
  */
 public record PushedImage(
         Push push, String repository, String tag, String digest, Content content, boolean pinned, int keep) {
-    /** The newest first. */
     public static final Comparator<PushedImage> NEWEST_FIRST = Comparator.comparingLong(
                     (PushedImage image) -> image.push().millis())
             .thenComparingLong(image -> image.push().id())

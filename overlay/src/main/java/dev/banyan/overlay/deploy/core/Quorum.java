@@ -8,8 +8,8 @@ import java.util.Set;
  * @param responding the number of targets that respond and follow the node, that is, list it as a deployer
  * @param refusing the number of recorded targets that respond, but do not follow the node
  * @param known the number of all targets, including the refusing ones
- * @param recorded the number of targets named in the rollout's record; a node in another partition might know of no
- *     others
+ * @param recorded the number of counted targets in the rollout's record, or 0 if it does not name them all; a node in
+ *     another partition might know of no others
  * @param recordedSilent the number of recorded targets that do not respond
  */
 record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int recorded, int recordedSilent) {

@@ -9,25 +9,26 @@ import java.util.TreeSet;
  * A member's state in one deployment, as it reports it in a survey.
  *
  * @param token the {@link Generation#token} that the state refers to; empty if the member follows no generation
- * @param version the version that the member has activated; empty if there is none
- * @param detail the cause of a failure, drift, refusal or delay
+ * @param version the ID of the version that the member has activated, abbreviated on the wire; empty if there is none
+ * @param detail the cause of a failure, drift, refusal or delay, or a warning about a successful activation
  * @param output the last lines of a failed hook or health check
  */
 public record Report(State state, String token, String version, String detail, List<String> output, Set<Flag> flags) {
     /** How far the member has come with the version. The names are part of the wire format. */
     public enum State {
-        /** The member does not match the selector. */
+        /** The deployment does not concern the member, normally because it does not match the selector. */
         OTHER,
-        /** The member matches the selector, but its settings do not allow this deployment. */
+        /** The member matches the selector, but its settings or an {@link Flag#OVERLAP} rule out this deployment. */
         REFUSED,
-        /** The member has not received the latest state of the deployment. */
+        /** The member has not received the latest state of the deployment, or does not follow it. */
         BEHIND,
         /** The member lacks the version, and no holder is sending it. */
         WAITING,
+        /** The member is downloading or inspecting the version, or waits for its images. */
         FETCHING,
         /** The member has the version and waits for its turn. */
         STAGED,
-        /** The hook or the health check is running. */
+        /** An activation is under way: the drain, the switch, a hook or the health gate. */
         ACTIVATING,
         CURRENT,
         /** The member was healthy, but the version's files or the link to them have been modified. */
@@ -53,7 +54,7 @@ public record Report(State state, String token, String version, String detail, L
     public enum Flag {
         /** The member has a hook or a health check, so it is a meaningful canary. */
         CHECKED,
-        /** The member has been waiting for content for too long. */
+        /** The member has waited too long for content, or other members' failures deny it a permit. */
         STALLED,
         /** The member is verifying its files or its health. */
         VERIFYING,
@@ -65,9 +66,9 @@ public record Report(State state, String token, String version, String detail, L
         FORMER_DRIVER,
         /** The member reads record format 2. Always set, because deployers of version 0.3.0 check for it. */
         FORMAT_2,
-        /** The member has passed its health gate, and its health check has failed since. The state is {@code FAILED}. */
+        /** The member passed its health gate, but has since failed too many checks. The state is {@code FAILED}. */
         UNHEALTHY,
-        /** The member's service does not work, whichever version it runs, so a switch costs no capacity. */
+        /** The member is unhealthy, or its last activation is unfinished or failed, so a switch costs no capacity. */
         DOWN,
         /** The member's health is undecided: its check has not run yet, or has failed less often than the threshold. */
         SUSPECT,

@@ -18,7 +18,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
      * The options of a rollback.
      *
      * @param version the beginning of a version ID; empty for each member's previous version
-     * @param scope the selector of an earlier deployment; empty for the selector of the current deployment
+     * @param scope the selector of the members to roll back; empty for the selector of the current deployment
      * @param immediate whether all members switch at once
      */
     public record Request(Optional<String> version, Optional<String> scope, boolean immediate) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Tracks the condition of the versions that a member needs, and tells its {@link Downloads} which of them are missing. Part of {@link Follower}. */
 final class Staging {
     private static final class Copy {
-        /** Null until the first inspection has ended. */
+        /** Null until an inspection has ended: at first, and again after a switch or a successful download. */
         @Nullable
         Inspection inspection;
 
@@ -117,7 +117,9 @@ final class Staging {
         }
     }
 
-    /** Inspects the copies anew after a hook of a switch, because the link to the current version may have changed. */
+    /**
+     * Inspects the copies anew after a switch and its hook, because the link to the current version may have changed.
+     */
     void inspectAfterSwitch() {
         copies.forEach((content, copy) -> {
             if (!downloads.isReceiving(content)) {

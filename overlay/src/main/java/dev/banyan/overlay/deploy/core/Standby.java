@@ -27,6 +27,7 @@ public final class Standby {
     private enum Step {
         WAIT,
         TAKE_OVER,
+        /** Take over only to abort the rollout. */
         ROLL_BACK
     }
 

@@ -95,7 +95,7 @@ public record Strategy(
      * The conditions under which a rollout continues.
      *
      * @param minHealthy how long a health check must pass without interruption
-     * @param healthTimeout time after the activation hook within which the {@code minHealthy} period must begin
+     * @param healthTimeout the time after the activation hook during which failed checks do not fail the member
      * @param maxFailures the number of members that may fail without stopping the rollout
      * @param rollsBack whether a rollout that stops is rolled back, rather than paused
      * @param minReachable share of the known targets that must respond, in percent

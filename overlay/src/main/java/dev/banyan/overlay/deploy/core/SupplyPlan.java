@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /** Assigns the members that lack a version to members that have it. Members with the same holder share one transfer. */
 public final class SupplyPlan {
-    /** A member's need for a version. The names are part of the wire format. */
+    /** A member's need for a version, in increasing order. The names are part of the wire format. */
     public enum Need {
         NONE,
         /** The member has not yet received the deployment's record, or is still inspecting its disk. */

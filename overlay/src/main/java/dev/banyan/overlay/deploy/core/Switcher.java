@@ -41,7 +41,7 @@ final class Switcher {
     private Optional<Installed> installed;
     private @Nullable Activation activation;
 
-    /** The activation that was abandoned because its drain failed. Cleared when the goal's {@link Generation#token} changes. */
+    /** The activation that was abandoned because its drain failed. Cleared by the next activation or a new goal. */
     private Optional<Installed> failedToDrain = Optional.empty();
 
     /** The last version whose {@code BEFORE_SWITCH} hook drained the member. Cleared when an activation succeeds. */

@@ -87,7 +87,7 @@ public final class ImageCommands {
      *
      * @param expired the images that the push has caused to expire
      * @param previous the images to which the pushed tags pointed before
-     * @param repeated the records of earlier pushes of the same images, which this push replaces
+     * @param repeated the entries of earlier pushes of the same images, which this push replaces
      */
     public record Result(
             List<PushedImage> added,
@@ -298,7 +298,10 @@ public final class ImageCommands {
         return Stream.concat(removed.stream(), auxiliary).distinct().toList();
     }
 
-    /** Stores the images that the node lacks. Runs again when the push is recorded, because a concurrent removal can delete unrecorded versions. */
+    /**
+     * Checks the precondition, and stores each image that is not in {@code stored} or no longer on disk. Runs again
+     * when the push is recorded, because a concurrent removal can delete unrecorded versions.
+     */
     private Map<Source, Content> store(List<Source> sources, Options options, Map<Source, Content> stored) {
         options.precondition().run();
         for (Source image : sources) {
@@ -430,7 +433,7 @@ public final class ImageCommands {
         });
     }
 
-    /** Fails if a member that serves one of the images does not follow this node, and would ignore the removal. */
+    /** Fails if there are no images, or if a member that serves one would ignore a removal by this node. */
     private CompletableFuture<List<PushedImage>> requireAuthorised(
             List<PushedImage> images, SortedMap<String, ImageSurveys.Reply> repliesForThisNode) {
         if (images.isEmpty()) {

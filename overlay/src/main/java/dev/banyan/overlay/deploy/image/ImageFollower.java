@@ -79,7 +79,7 @@ final class ImageFollower {
 
     private Optional<Content> layersRequestedFor = Optional.empty();
 
-    /** Set if this member cannot store images. It then reports that it needs none, so the root does not wait. */
+    /** Set if a lack of symlinks prevents a download. No need is then reported, so the root does not wait. */
     private volatile boolean cannotReceive;
 
     /** @param queueChanged runs when a queued repository may now have its turn, or may need {@link #lookUpLayers} */
@@ -180,7 +180,7 @@ final class ImageFollower {
         });
     }
 
-    /** Requests the next image that is due, unless downloads are postponed or the repository awaits its turn. */
+    /** Requests the next due image, unless postponed or queued. Reschedules itself while any image is missing. */
     void requestNextImage() {
         Optional<Content> next;
         synchronized (downloads) {
@@ -339,7 +339,7 @@ final class ImageFollower {
         }
     }
 
-    /** Returns this member's need for a version; empty if the member has not yet looked for it. Any thread. */
+    /** This member's need for a version; empty if it neither has the version nor has found it missing. Any thread. */
     Optional<SupplyPlan.Demand> demand(Content content) {
         if (cannotReceive) {
             return Optional.of(SupplyPlan.Demand.NONE);

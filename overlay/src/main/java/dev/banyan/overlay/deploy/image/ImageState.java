@@ -13,7 +13,7 @@ public record ImageState(Kind kind, String detail) {
      * applies. The names are part of the wire format and the admin API.
      */
     public enum Kind {
-        /** Is not a target of the push. */
+        /** Does not match the selector, or is the author or not set up for images and refuses a push to all. */
         OTHER,
         /** Serves the image under its tag, or by digest if the query does not require the tag. */
         READY,
@@ -21,7 +21,7 @@ public record ImageState(Kind kind, String detail) {
         /** Has not received the record of the push. */
         BEHIND,
         FAILED,
-        /** Matches the selector, but its settings or its release of Banyan do not let it serve the image. */
+        /** Matches the selector, but does not follow the author, or has no receive directory or registry mirror. */
         REFUSED,
         /** Is in the group, but has not responded. */
         SILENT,

@@ -89,7 +89,7 @@ public final class ImageSurveys {
     CompletableFuture<List<String>> awaitPushesKnown() {
         long startNanos = System.nanoTime();
         long revision = context.imageRecordRevision(context.self());
-        // Also wait for a no-op on the deployment thread; by then, this node's own follower has seen the new versions.
+        // Also wait for a no-op on the deploy thread; by then, this node's own follower has seen the new images.
         return awaitPushesKnown(revision, startNanos)
                 .thenCombine(
                         context.thread().call(Duration.ZERO, () -> true),

@@ -150,8 +150,8 @@ final class ImageVersions {
     }
 
     /**
-     * Whether {@code other} is a separate file with the blob's name. The name excludes cache entries, which are never
-     * fsynced and so must not replace a blob.
+     * Whether {@code other} is a separate file with the blob's name. Comparing names excludes cache entries, which are
+     * never fsynced and so must not replace a blob.
      */
     private static boolean isLinkable(Path other, Path blob) {
         try {

@@ -28,7 +28,10 @@ public interface MemberImages {
      */
     Optional<InputStream> openArrivingBlob(String digest, long position, boolean mayWait);
 
-    /** Whether the background download of an image is about to start, or has ended and the image is about to be served. */
+    /**
+     * Whether the background download of an image is about to start, or has ended and the image is about to be served.
+     * Also true until the image has been looked for on disk.
+     */
     boolean isExpected(String repository, String imageDigest);
 
     /** Whether a background download of a repository is running, but has not yet received its list of blobs. */

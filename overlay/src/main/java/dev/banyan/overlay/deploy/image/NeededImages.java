@@ -111,8 +111,8 @@ public final class NeededImages {
     }
 
     /**
-     * The variables for a mirror on this port. Each image also gets a variable that is named after the last path
-     * segment of its repository, unless another image would get the same name.
+     * The variables for a mirror on this port: one for the first image, one for all, and one for each image. The latter
+     * is named after the repository's last path segment, and is omitted if two images would share it.
      */
     public static Map<String, String> variables(List<Application.Image> images, int port) {
         String mirror = "localhost:" + port + "/";

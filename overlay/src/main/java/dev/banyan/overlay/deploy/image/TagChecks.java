@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TagChecks {
     /**
-     * How long the root caches the authors' responses. If some member does not confirm a push, the acknowledgement of
+     * How long the root caches the authors' responses. If some member is silent after a push, the acknowledgement of
      * the push is delayed by this time, so that no response from before the push is still cached.
      */
     static final Duration CACHE_LIFETIME = Duration.ofSeconds(1);

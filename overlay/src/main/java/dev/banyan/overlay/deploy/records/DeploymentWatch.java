@@ -38,7 +38,7 @@ public final class DeploymentWatch {
 
     private void onRecordChanged(RecordId id, Optional<DurableRecord> record) {
         if (id.key().startsWith(LedgerIndex.PREFIX) || id.key().startsWith(ImageRecords.PREFIX)) {
-            // Start the deployments before applying the record, because they treat any record that already exists
+            // Start the features before applying the record, because they treat any record that already exists
             // at their start as possibly stale.
             markSeenAndTakeWaiting().forEach(Lazy::start);
         }
@@ -62,7 +62,7 @@ public final class DeploymentWatch {
         }
     }
 
-    /** Starts a group's deployments when the first record of a deployment or an image arrives, or now if one already has. */
+    /** Starts a group's deployment feature at the first record of a deployment or an image, or now if one exists. */
     public void startOnRecord(Lazy<?> deployments) {
         synchronized (this) {
             if (!hasSeenRecord) {

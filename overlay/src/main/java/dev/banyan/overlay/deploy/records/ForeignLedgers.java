@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The ledgers of authors that are not this node's deployers. Any member can write such records, so they are decoded
+ * The ledgers of authors other than this node and its deployers. Any member can write such records, so they are decoded
  * only on demand, within limits, and never on the thread that replicates records. Thread-safe.
  */
 final class ForeignLedgers {

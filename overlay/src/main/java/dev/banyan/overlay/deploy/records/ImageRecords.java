@@ -28,7 +28,7 @@ public final class ImageRecords {
      * The images of a group.
      *
      * @param pages the decoded image records, each of which is called a page
-     * @param followed the images of the authors (pushing nodes) in {@code banyan.deploy.from}, which this member serves
+     * @param followed the images of the authors in {@code banyan.deploy.from}, which this member may serve
      * @param trusted the followed images and this node's own; this node's image commands start from these
      * @param repositories the name of each repository, by the {@link StoredImages#name} under which members store it
      */

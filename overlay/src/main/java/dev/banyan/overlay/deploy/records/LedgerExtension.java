@@ -22,7 +22,8 @@ import java.util.Map;
 
 /**
  * Writes and reads the sections that follow the original fields (format 1) of a {@link LedgerCodec} record. Each section begins with its
- * format number, 2 to 4. Earlier releases of Banyan ignore trailing sections. Malformed input causes an {@link IllegalArgumentException}.
+ * format number, 2 to 4, which is independent of the record's format tag. Earlier releases of Banyan ignore trailing
+ * sections. Malformed input causes an {@link IllegalArgumentException}.
  */
 final class LedgerExtension {
     private static final int DETAILS_FORMAT = 2;

@@ -86,7 +86,7 @@ final class LedgerIndex {
                         RecordedLedger::environment, RecordedLedger::ledger, Ledger::merge, TreeMap::new));
     }
 
-    /** The last generation in each selected record. */
+    /** The last generation of a deployment in each selected record. */
     List<Generation> heads(String group, DeploymentKey key, Predicate<RecordId> isSelected) {
         return ledgersNamed(group, key.name()).stream()
                 .filter(indexed ->
@@ -113,8 +113,10 @@ final class LedgerIndex {
     }
 
     /**
-     * Chooses an author's record for a deployment; empty if all records are in use. At its quota, the author reuses the record of the deployment
-     * that was removed longest ago. A stale copy of that record has a lower sequence number, so it cannot bring the removed deployment back.
+     * Chooses an author's record for a deployment; empty if all records are in use. At its quota, or if another
+     * deployment occupies the {@link #preferredKey}, the author reuses the record of the deployment that was removed
+     * longest ago. A stale copy of that record has a lower sequence number, so it cannot bring the removed deployment
+     * back.
      *
      * @param mayAdd whether the author is below its quota
      * @param foreign the records of authors that are not authorised on this node, but might be on other members

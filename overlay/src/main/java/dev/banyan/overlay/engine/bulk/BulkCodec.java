@@ -71,6 +71,7 @@ final class BulkCodec {
         this.header = header;
     }
 
+    /** Whether {@link #decode} accepts the type. It does not accept fragments, which must be reassembled first. */
     static boolean supportsFrameType(int type) {
         return (type >= HAVE && type <= HAVE_LIST) || (type >= CHUNK && type <= COMPRESSED_CHUNK);
     }

@@ -42,7 +42,7 @@ final class BulkLinkPort implements LinkListener {
      */
     private static final int SPREAD_CHUNK_BYTES_MIN = 512 << 10;
 
-    /** Links are spread only over this many loops or more. With fewer, no CPU is idle, so hand-offs only cost time. */
+    /** The minimum number of loops for spreading links. With fewer, no CPU is idle, so hand-offs only cost time. */
     private static final int SPREAD_LOOPS_MIN = 3;
 
     private static final ByteBuf NO_PAYLOAD = Unpooled.EMPTY_BUFFER;
@@ -172,6 +172,7 @@ final class BulkLinkPort implements LinkListener {
 
     private void onControl(DecodedFrame.Control control) {
         compression.recordPeerSupport(control.compression());
+        // Fragments have no flag of their own: a peer that supports pulls also accepts them.
         acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
         ports.receivedControl(this, control.frame());
     }

@@ -7,17 +7,17 @@ import java.time.Duration;
 /**
  * The settings of {@code banyan.bulk} for the I/O side of file transfers.
  *
- * @param hotBytes the size of the node's memory cache for recently verified chunks; 0 to 64 GiB
+ * @param hotBytes the size of the node's memory cache for recently verified or read chunks; 0 to 64 GiB
  * @param snapshotInterval the minimum time between two reports of a transfer's statistics
  * @param inboxBytes the maximum received bytes per link that may wait for the transfer's event loop
  * @param sourceLimitBitsPerSecond the maximum combined send rate of all transfers that originate at this node; 0 for no
  *     limit
- * @param crossSiteLimitBitsPerSecond the cross-site limit in each direction; 0 for no limit
+ * @param crossSiteLimitBitsPerSecond the maximum rate of file data into the site, and out of it; 0 for no limit
  * @param resumeKeep how long a partial copy is kept for resumption after a restart or by a later transfer of the file;
  *     0 to keep none
- * @param eventLoopVerifyBytesMax chunks up to this size are verified on the event loop that receives them, see {@link
+ * @param eventLoopVerifyBytesMax chunks up to this size are verified on the transfer's event loop; see {@link
  *     #verifiesOnEventLoop}
- * @param writeBatchBytes the size of the batches in which chunks that were verified on the event loop are written
+ * @param writeBatchBytes the size at which a batch of chunks that were verified on the event loop is written
  * @param writeBatchDelayMax the maximum time that a chunk waits for its batch to fill
  * @param receiveOwners whether this node applies the file owners that the sender of a directory specifies
  * @param patch when a file is sent as a patch against an older version, or compressed

@@ -7,9 +7,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory chunks of one transfer, as encoded frames. Chunks that are being verified or written are always held;
- * the flow-control window bounds their number. Recently verified chunks are cached in {@link HotChunks}, so that
- * relaying them needs no disk read. Used on the transfer's event loop only.
+ * The in-memory chunks of one transfer, as encoded frames. A received chunk is held until it has been written or, on a
+ * pure relay, until the core releases it; the window bounds their number. Recently verified or read chunks are cached
+ * in {@link HotChunks}, so that sending them needs no disk read. Used on the transfer's event loop only.
  */
 final class ChunkMemory {
     private final Map<Integer, ByteBuf> held = new HashMap<>();

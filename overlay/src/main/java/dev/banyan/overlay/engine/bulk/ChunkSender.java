@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkSender {
     /**
-     * A link counts as slow if its previous chunk took longer than this, or if it has sent no chunk yet. On a slow
-     * link, a chunk may be split into {@link ChunkFragments}.
+     * A chunk may be split into {@link ChunkFragments} if the link's previous chunk took longer than this, or if the
+     * link has sent no chunk yet.
      */
     private static final long SLOW_CHUNK_NANOS = 200_000_000;
 

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 enum CompressionSupport {
     NO(0),
     YES(1),
-    /** Not known yet, because the node has not tried to load the zstd library. It tries when a peer asks. */
+    /** The node has not tried to load the zstd library yet, or its statement of support has not arrived. */
     UNKNOWN(2);
 
     private final int code;

@@ -29,7 +29,7 @@ public interface ContentSink {
     default void onProgress() {}
 
     /**
-     * Called when all chunks have arrived. The caller finalizes the file only after this method returns. May block.
+     * Called when all chunks have arrived. The caller commits the file only after this method returns. May block.
      *
      * @param digestChecked whether the caller has already verified the digest of the whole content. This matters only
      *     if the cache uses that digest as the content's key

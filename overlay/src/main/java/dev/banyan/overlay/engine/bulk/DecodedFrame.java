@@ -16,7 +16,7 @@ sealed interface DecodedFrame {
         }
     }
 
-    /** A digest page with a valid length. Its digests start at offset {@link BulkCodec#INDEX_BYTES} of the payload. */
+    /** A valid digest page, with {@code bytes} of digests at offset {@link BulkCodec#INDEX_BYTES} of the payload. */
     record Page(int page, int bytes) implements DecodedFrame {}
 
     /**
@@ -31,6 +31,6 @@ sealed interface DecodedFrame {
     /** The response to a {@link CompressionQuery}. */
     record CompressionReply(CompressionSupport support) implements DecodedFrame {}
 
-    /** An invalid frame; {@code reason} names the frame type and the offending value. */
+    /** An invalid frame; {@code reason} describes the fault. */
     record Malformed(String reason) implements DecodedFrame {}
 }

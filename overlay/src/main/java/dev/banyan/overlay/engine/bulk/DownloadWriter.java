@@ -30,7 +30,7 @@ public final class DownloadWriter {
     /** Observes the progress of the download, on the writing thread. */
     interface Listener {
         /**
-         * Called when a chunk has been written.
+         * Called when a chunk has been written, or has been verified in the partial copy that is being resumed.
          *
          * @param digests the chunk's digest, with which recipients verify the chunk. For the last chunk, it is followed
          *     by the SHA-256 of all chunk digests in order.

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The memory that all transfers of one node together may use to cache recently verified chunks ({@link HotChunks}), as
+ * The memory that all transfers of one node together may use to cache recently used chunks ({@link HotChunks}), as
  * set by {@code banyan.bulk.hot-bytes}. Thread-safe.
  *
  * <p>Each transfer may hold an equal share. When another transfer starts, the shares shrink, and each transfer evicts

@@ -8,7 +8,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the most recently verified chunks of one transfer as long as a neighbour still needs them. They are kept as
+ * Caches the recently verified or read chunks of one transfer as long as a neighbour still needs them. They are kept as
  * encoded frames, so relaying them costs neither a copy nor a read. Other chunks are read from the file. Used on the
  * transfer's event loop only.
  *

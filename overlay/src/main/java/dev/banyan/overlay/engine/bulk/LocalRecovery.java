@@ -147,7 +147,7 @@ final class LocalRecovery {
         callCore((core, now) -> core.holdBackChunks(now, heldBack));
     }
 
-    /** Reports verified chunks that can now be read from the copy, except those that a peer has delivered meanwhile. */
+    /** Reports verified chunks that can now be read from disk, except those that a peer has delivered meanwhile. */
     void reportFound(BitSet found) {
         BitSet lacking = new BitSet();
         found.stream().filter(coreLacks).forEach(lacking::set);

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
  * Computes the chunk digests and checksums of one digest page, at the source. Several disk threads hash a large page at
  * once, but they read its chunks in order, to avoid disk seeks.
  *
- * <p>The chunks are not kept in memory, because the source hashes up to 256 chunks ahead of sending them. To send a chunk, the source reads it
- * again, normally from the operating system's page cache.
+ * <p>The chunks are not kept in memory, because the source hashes far ahead of sending ({@code pages-ahead}). To send a
+ * chunk, the source reads it again, normally from the operating system's page cache.
  */
 final class PageHasher {
     /** The minimum number of bytes that justifies another hashing thread. */

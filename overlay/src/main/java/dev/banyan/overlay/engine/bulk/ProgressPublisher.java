@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the statistics of one transfer to its listener, and the readable bytes of a download to its
+ * Reports the statistics of one transfer to its listener, and the readable bytes of its content to its
  * {@link ContentSink}. Used on the transfer's event loop, except where noted.
  */
 final class ProgressPublisher {

@@ -481,9 +481,9 @@ final class TransferFile {
     }
 
     /**
-     * Checks the digest of the whole copy. Then checks that no other program has changed the copy, by reading it back.
-     * A copy that is larger than {@link DirectFile#CACHED_BYTES} is read in full only if its metadata suggests a
-     * change.
+     * Checks the chunk digests against the file's digest. Then, if {@link #needsReadBack}, reads the copy back to check
+     * that no other program has changed it. A copy that is larger than {@link DirectFile#CACHED_BYTES} is read in full
+     * only if its metadata suggests a change.
      *
      * @throws StoreException of kind {@link StoreException.Kind#COPY_DAMAGED} if a chunk has changed
      */

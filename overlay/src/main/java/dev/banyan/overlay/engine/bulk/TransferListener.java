@@ -26,12 +26,12 @@ public interface TransferListener {
     void slotWanted(SiteSlot.Request request);
 
     /**
-     * Reports the transfer's statistics: at most once per {@code snapshotInterval}, and also just before a final
-     * {@link #stateChanged} and at the end.
+     * Reports the transfer's statistics: at most once per {@code snapshotInterval}, and also when piped input ends,
+     * just before a final {@link #stateChanged}, and at the end.
      */
     void snapshot(TransferSnapshot snapshot);
 
-    /** Returns the sink that receives the content of a download as it arrives. */
+    /** Returns the sink that receives the content as it arrives, for example that of a download or an image. */
     default ContentSink sink() {
         return ContentSink.NONE;
     }

@@ -50,7 +50,7 @@ final class TransferMeter {
         addVerified(bytes, chunks);
     }
 
-    /** Counts valid chunks that did not arrive on the transfer's links, such as those of an inline file. */
+    /** Counts valid chunks of an inline file or from local data, without counting them as recovered. */
     synchronized void addVerified(long bytes, int chunks) {
         verifiedBytes += bytes;
         verifiedChunks += chunks;

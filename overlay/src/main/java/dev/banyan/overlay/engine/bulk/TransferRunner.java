@@ -54,7 +54,7 @@ public final class TransferRunner {
      * The dependencies of a runner.
      *
      * @param loop an event loop of the link service, on which the transfer runs
-     * @param hot the memory budget for caching recently verified chunks
+     * @param hot the memory budget for caching recently verified or read chunks
      * @param nanoClock monotonic time
      * @param limit limits this node's send rate for this transfer; changed by {@link TransferRunner#limit}
      * @param sourceLimit limits the combined send rate of all transfers whose source is this node
@@ -296,7 +296,7 @@ public final class TransferRunner {
         return driver.header();
     }
 
-    /** Creates the listener for dialling or accepting one bulk link to a peer with the given role in the tree. */
+    /** Creates the listener for one bulk link. The peer's role is {@link LinkRole#PARENT} if this node dials. */
     public LinkListener linkListener(NodeId peer, LinkRole role) {
         return links.newPort(peer, role, Optional.empty());
     }

@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * @param verifiedChunks the number of these chunks
  * @param resumedBytes the size of the verified chunks that were recovered locally, for example from a partial copy or
  *     from the previous version of the file
- * @param verifiedBytesPerSecond the verification rate over about the last second
+ * @param verifiedBytesPerSecond the verification rate over about the last second, without {@code resumedBytes}
  * @param sentBytes the payload of all chunks passed to links, before compression, including chunks sent on a peer's
  *     explicit request
  * @param sentBytesPerSecond the send rate over about the last second
@@ -31,8 +31,8 @@ import java.util.TreeMap;
  * @param stats the counters of the transfer's state machine: duplicates, corrupt chunks and protocol violations
  * @param malformedFrames the number of frames that were rejected as malformed
  * @param links the number of open links
- * @param hotBytes the size of the recently verified chunks that this transfer caches in memory for relaying
- * @param longestGap the longest time so far between two successive verified chunks
+ * @param hotBytes the size of the chunks that this transfer caches in memory for sending
+ * @param longestGap the longest time so far between two successive verified chunks from the network
  * @param receivedPerPeer the payload of all received chunks, as compressed, by peer; includes duplicates
  * @param exportedPerPeer the payload sent to each peer in another site, as compressed
  * @param crossSiteSentBytes the part of the sent payload that went to other sites, as compressed

@@ -51,8 +51,7 @@
  *   <dt>Hold-back<dd>Keeping peers from sending chunks that this node might find in its local data. It expires after
  *       {@code banyan.bulk.compare-patience} without progress.
  *   <dt>Delta, patch<dd>In a delta transfer, a recipient reuses the whole chunks that it finds in a previous version. A
- *   patch encodes the differences
- *       from a previous version, its base.
+ *       patch encodes the differences from a previous version, its base.
  * </dl>
  */
 @NullMarked

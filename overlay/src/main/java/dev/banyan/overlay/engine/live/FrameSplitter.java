@@ -20,8 +20,7 @@ final class FrameSplitter {
     }
 
     /**
-     * Returns the parts in order. A frame of a kind that has no lists to distribute is returned unchanged, even if it is too
-     * long.
+     * Returns the parts in order. A frame of a kind that cannot be split is returned unchanged, even if it is too long.
      */
     List<LiveFrame> split(LiveFrame frame) {
         return switch (frame) {

@@ -170,6 +170,7 @@ final class LinkPorts {
         }
     }
 
+    /** A link counts as full from half of the limit at which the core stops giving it data. */
     private boolean isFull(Port port) {
         return port.estimatedUnsentBytes >= unsentLimitBytes / 2;
     }

@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.live;
 
 import dev.banyan.overlay.engine.live.core.LiveFrame;
 
-/** Computes the encoded size of control frames, so that the simulator counts the same bytes that the codec writes. */
+/** Computes the encoded size of control frames. The codec and the simulator both use it, so their counts agree. */
 public final class LiveFrameSize {
     private LiveFrameSize() {}
 

@@ -229,7 +229,7 @@ public final class LiveShell implements LiveStreams {
     public void linkDrained(int number) {
         LinkPorts.Port drainedPort = ports.of(number);
         if (isCoreRunning && (drainedPort == null || !drainedPort.hasBacklog())) {
-            // A flush in flushFullLinks() caused this call. That method reports the drained link to the core itself.
+            // A flush during runCore() caused this call. If the link was full, flushFullLinks() informs the core.
             return;
         }
         // Resume in a separate task. Otherwise each flush at the end of an event-loop iteration would trigger the next
@@ -398,7 +398,7 @@ public final class LiveShell implements LiveStreams {
         feed().addAppendInput((core, now) -> core.appended(now, stream, last, nextEnd));
     }
 
-    /** Passes an input to the core, and executes the effects. */
+    /** Passes an input to the core, and executes the effects. If the core is already running, only queues the input. */
     void feedAndRun(LiveFeed.Call input) {
         if (!closed) {
             feed().add(input);
@@ -455,8 +455,8 @@ public final class LiveShell implements LiveStreams {
     }
 
     /**
-     * Records that a link is estimated to be full. The core treats the link as full until it is told the actual number of
-     * unsent bytes.
+     * Records that a link is estimated to be full, so that {@link #flushFullLinks} flushes it. The core's estimate of
+     * the unsent bytes only grows until the core is told the actual number.
      */
     void linkFilled() {
         hasFullLink = true;

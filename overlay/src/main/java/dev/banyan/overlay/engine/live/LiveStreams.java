@@ -9,7 +9,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Opens publishers and subscriptions on one group's topics at one node. All methods may be called from any thread.
- * Listeners are called sequentially on the group's event loop, and must not block.
+ * Listeners are called sequentially on the group's event loop, and must not block. If that loop has already stopped,
+ * the listener of a new publisher or subscription is told of the failure on the calling thread.
  */
 public interface LiveStreams {
     /**

@@ -99,7 +99,7 @@ final class LocalPublisher implements OutgoingStream {
         }
     }
 
-    /** Allows this publisher to append to the log up to the given offset. */
+    /** Allows this publisher to append to the log up to the given offset, and appends the waiting bytes that fit. */
     void allowUntil(long offset) {
         limitOffset = offset;
         writeUpToLimit();

@@ -15,7 +15,7 @@ public interface StreamsOwner {
     /** Called when the core has processed all queued inputs. The time of its next timer may then have changed. */
     void settled();
 
-    /** Called while the node is leaving, once its publishers have appended all pending messages to their streams. */
+    /** Called, possibly repeatedly, once a leaving node's publishers have appended all their pending messages. */
     void publishersClosed();
 
     /** Called when processing an input has failed with an internal error. */

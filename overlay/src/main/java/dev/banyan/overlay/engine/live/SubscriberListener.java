@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 
 /** The callbacks of a local subscription. They run on the group's event loop and must not block. */
 public interface SubscriberListener {
-    /** Called when the subscription is ready: every message published from now on will reach it. */
+    /** Called when the subscription is ready: every later message will reach it, or be reported as missed. */
     void ready();
 
     /**
@@ -31,7 +31,7 @@ public interface SubscriberListener {
 
     /**
      * Reports a gap: messages before {@code resume} that were not fully delivered are lost, and delivery continues at
-     * {@code resume}.
+     * {@code resume}. After {@link IncomingStreams#receiveAgain}, that position can precede bytes already delivered.
      */
     void gap(StreamId stream, StreamPosition resume, GapReason reason);
 
@@ -85,7 +85,7 @@ public interface SubscriberListener {
     /** Called when a stream has ended. Nothing more of it is delivered unless {@link #started} is called again. */
     void ended(StreamId stream, EndCause cause);
 
-    /** Called when this subscription is demoted after stalling the stream. Delivery continues, but may skip messages. */
+    /** Called when this subscription is demoted for being too slow. Delivery continues, but may skip messages. */
     default void demoted(StreamId stream, Duration stalled) {}
 
     /**

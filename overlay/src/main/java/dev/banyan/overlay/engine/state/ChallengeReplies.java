@@ -30,7 +30,7 @@ final class ChallengeReplies {
     private CompletableFuture<Boolean> batchDue = new CompletableFuture<>();
     private long batchDelayMillis = FIRST_BATCH_DELAY_MILLIS;
 
-    /** @param send sends the second query that carries a proof, and completes when that query has ended */
+    /** @param send sends a carrier, the query that carries a proof, and completes when the carrier has ended */
     ChallengeReplies(
             QuerySignatures signatures,
             StateMessage.Asked query,
@@ -57,7 +57,7 @@ final class ChallengeReplies {
         }
     }
 
-    /** Sends the last batch now, as no more challenges will arrive. Completes when all proof queries have ended. */
+    /** Sends the last batch now, as no more challenges will arrive. Completes when all carriers have ended. */
     synchronized CompletableFuture<Void> finish() {
         batchDue.complete(true);
         return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new));

@@ -44,7 +44,7 @@ final class PermittedAskers {
         this.nanoClock = nanoClock;
     }
 
-    /** Holds a query, and returns the response that asks for its signature. */
+    /** Holds a query, and returns a challenge for the asker to sign. Refuses a query that wants no signatures. */
     synchronized Outcome challenge(StateMessage.Asked query, NodeNames askers) throws RefusedException {
         if (!query.wantsSignatures()) {
             throw recordRefusal(query.topic(), "the responder accepts only signed queries");
@@ -61,7 +61,7 @@ final class PermittedAskers {
     }
 
     /**
-     * Verifies the {@link AskerProof} in a second query, and removes and returns the held query that it signs. An
+     * Verifies the {@link AskerProof} in a carrier query, and removes and returns the held query that it signs. An
      * invalid proof does not use up the challenge.
      */
     synchronized HeldQuery verifyAndRelease(StateMessage.Asked proofQuery) throws RefusedException {

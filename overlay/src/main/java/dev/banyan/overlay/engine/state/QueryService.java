@@ -293,11 +293,12 @@ public final class QueryService {
         register(topic, question -> response.apply(question.bytes()).thenApply(bytes -> Optional.of(new Value(bytes))));
     }
 
-    /** Arranges to start a feature, which registers its responders, once a query's topic has this prefix. */
+    /** Arranges to start a feature, which registers its responders, once a reserved query's topic has this prefix. */
     public void startOnQuery(String prefix, Lazy<?> feature) {
         featuresByTopicPrefix.put(prefix, feature);
     }
 
+    /** Starts the features whose prefix matches the topic, and then returns the topic's responder, if any. */
     @Nullable
     Responder responder(String topic) {
         // Call start() even if a responder is registered, because another thread may still be starting the feature.

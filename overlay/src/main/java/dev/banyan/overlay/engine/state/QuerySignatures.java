@@ -16,6 +16,8 @@ import java.util.Arrays;
  * Signs and verifies the queries and responses of one member of a group. Thread-safe.
  *
  * <p>A signed response travels as an ordinary value that encodes an {@link Envelope}. The asker unwraps it, so applications never see it.
+ *
+ * @param node this node's signer and verifier
  */
 public record QuerySignatures(MessageSignatures node, String group, String self) {
     static final String ENVELOPE_TAG = "banyan signed response 1";

@@ -65,7 +65,7 @@ public final class Tables {
     /** Confined to the event loop. */
     private final WarningBackoff refusalWarnings = new WarningBackoff();
 
-    /** @param valueBytesMax the maximum size of a value that this node writes */
+    /** @param valueBytesMax the maximum size of a value that this node writes, except in a reserved table */
     public Tables(String group, int valueBytesMax, Writer writer) {
         this.group = group;
         this.valueBytesMax = valueBytesMax;

@@ -6,7 +6,7 @@
  *   <dt>Life, number</dt><dd>The two parts of an entry's version; the highest version wins. The life starts as the owner's
  *       incarnation, and is raised to override older entries or a departure. The number counts the owner's writes.</dd>
  *   <dt>Tombstone</dt><dd>An entry without a value, which keeps a removed value from reappearing.</dd>
- *   <dt>Presence</dt><dd>The root's announcement that an owner has departed or returned, versioned by a stamp.</dd>
+ *   <dt>Presence</dt><dd>An announcement that an owner has departed or returned, versioned by a stamp.</dd>
  *   <dt>Void</dt><dd>Invalidated by a presence, usually after the grace period for which a departed owner's entries
  *       are retained. The owner rewrites its void entries in a higher life; other members forget them.</dd>
  *   <dt>Comparison</dt><dd>A round of anti-entropy: two neighbours compare digests, and exchange the entries that differ.</dd>

@@ -149,7 +149,7 @@ public final class Bundles {
         }
     }
 
-    /** Returns the source to report for a cached blob: the source of its bundle on the first call, and the cache afterwards. */
+    /** Returns the source to report for cached content: the cache, except on the first call for a bundle's part. */
     From takeReportedSource(String key) {
         synchronized (unreadPartSources) {
             return Objects.requireNonNullElse(unreadPartSources.remove(key), From.STORE);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Requests content of unknown length from the caches of other members, or runs an {@link UnsizedDownload}. On the group's event loop. */
+/** Requests content from the group by key alone, or runs an {@link UnsizedDownload}. On the group's event loop. */
 final class CacheQueries {
     private static final Logger LOG = LoggerFactory.getLogger(CacheQueries.class);
     private static final int OPEN_QUERIES_MAX = 256;
@@ -173,7 +173,7 @@ final class CacheQueries {
         }
     }
 
-    /** Completes the open query, if any, with the copy that a transfer has started to deliver. */
+    /** Completes the open query, if any, with the copy that will receive the content from a transfer. */
     void transferStarted(String key, SharedCopy content) {
         CompletableFuture<Optional<SharedCopy>> answer = openQueries.remove(key);
         if (answer != null) {

@@ -59,7 +59,7 @@ final class ContentReader extends BlockInputStream {
         return count;
     }
 
-    /** Reads the rest of this block and what else needs no waiting, up to about {@code bytesMax}. Empty at the end. */
+    /** Reads the rest of this block, then any available bytes, up to about {@code bytesMax}. Empty at the end. */
     Optional<byte[]> readBatch(int bytesMax) throws IOException {
         if (position == result.bytes()) {
             return Optional.empty();

@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The digests of the blocks delivered so far for one request whose content has no HTTP validator. After a failover, the new source must
- * have the same blocks, or the client would get a mix of two versions. Thread-safe.
+ * The digests of the blocks delivered so far for one request, unless an HTTP validator proves that all its sources are
+ * equal. After a failover, the new source must have the same blocks, or the client would get a mix of two versions.
+ * Thread-safe.
  */
 final class DeliveredBlocks {
     private final List<byte @Nullable []> digests = new ArrayList<>();

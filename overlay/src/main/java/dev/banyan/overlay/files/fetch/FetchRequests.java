@@ -391,7 +391,7 @@ public final class FetchRequests {
                 "it is evicted as fast as it is cached; raise banyan.origin.limit", Fallback.BYPASS, null);
     }
 
-    /** Makes later requests for the file use the origin, because its segments did not match its digest. */
+    /** Makes requests for the file use the origin for a while, because its segments did not match its digest. */
     void rejectSegments(Segments segments) {
         fetches.receivedWrongSegments(segments.firstKey());
     }
@@ -407,7 +407,7 @@ public final class FetchRequests {
         return wiring.history().deliveriesOf(wiring.self(), key);
     }
 
-    /** Returns whether a transfer is writing the entry, or its readers have not finished. */
+    /** Returns whether the entry's {@link IncomingCopy} is still being written or read. */
     boolean isInUse(String key) {
         return fetches.isInUse(requireCache().path(key));
     }

@@ -83,7 +83,7 @@ public final class FetchResult implements FetchedContent {
 
     private volatile Optional<String> bypassReason = Optional.empty();
     private volatile String version;
-    /** Whether the client has seen the version or any byte. From then on, no other content may be substituted. */
+    /** Set before the client sees the version or any byte. From then on, no other content may be substituted. */
     private volatile boolean isVersionFrozen;
 
     private volatile boolean clientVerifiesDigest;
@@ -183,7 +183,7 @@ public final class FetchResult implements FetchedContent {
         }
     }
 
-    /** Replaces a shared copy that has failed, unless another reader has already replaced it. Blocking. */
+    /** Replaces a failed copy, unless another reader already has. Throws if no fallback is allowed. Blocking. */
     synchronized void recover(SharedCopy failed, SharedCopy.Failure failure) throws SharedCopy.Failure {
         if (!failed.equals(copy)) {
             return;
@@ -230,7 +230,7 @@ public final class FetchResult implements FetchedContent {
         fromOverride = source;
     }
 
-    /** Makes later results of {@link #source} read from the origin. */
+    /** Switches to the origin: every {@link #source} that is opened from now on reads from there. */
     void bypass(String reason) {
         reportBypass(reason);
         segments = null;

@@ -164,7 +164,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         return Optional.of(pending.copy);
     }
 
-    /** Asks the group for content of unknown length. {@code answer} is empty if the content has entered the cache meanwhile. */
+    /** Requests content by its key alone. {@code answer} is empty if the content has entered the cache meanwhile. */
     void queryGroup(
             CacheLookups.Lookup lookup,
             @Nullable UnsizedDownload download,
@@ -184,20 +184,20 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         return core.isCached(lookup.key()) || (lookup.isStale() && findPending(lookup.key()) == null);
     }
 
-    /** Whether a file of the cache is being written or read. Any thread. */
+    /** Whether the file belongs to an {@link IncomingCopy} that is being written or read. Any thread. */
     @Override
     public boolean isInUse(Path file) {
         PendingFetch pending = pendingByName.get(ContentCache.entryNameOf(file));
         return pending != null && pending.copy.isInUse();
     }
 
-    /** Called when complete content has left the cache. Any thread. */
+    /** Called when complete content has left the cache, or a stored blob or bundle is unreadable. Any thread. */
     @Override
     public void evicted(String key) {
         applyLater(() -> core.onEvicted(key));
     }
 
-    /** Makes clients bypass the group for a while for a segmented file that failed its digest check. Any thread. */
+    /** A segmented file has failed its digest check, so its clients bypass the group for a while. Any thread. */
     void receivedWrongSegments(String firstKey) {
         applyLater(() -> core.onWrongSegments(wiring.nowNanos(), firstKey));
     }
@@ -394,7 +394,10 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         return history.earlierVersionsOf(FetchCore.keyOf(header), header.fileBytes());
     }
 
-    /** Offers patches against earlier versions on a download thread, then runs {@code announce} on any thread. Does not block. */
+    /**
+     * Offers patches against earlier versions on a download thread, if that is worthwhile and a thread is free. In any
+     * case, then runs {@code announce}, on any thread. Does not block.
+     */
     void offerPatchesThen(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
         Runnable offer = () -> {
             try {
@@ -536,6 +539,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         pending.download = null;
     }
 
+    /** Announces the content from a download thread. A query's {@link UnsizedDownload}, if any, runs first. */
     private void serveCached(FetchEffect.ServeCached effect) {
         Runnable offer = () -> resources.contentCache().ifPresent(store -> serve(store, effect));
         if (!queries.startDownload(effect.key(), resources.downloadPool(), offer)) {
@@ -567,7 +571,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
     }
 
-    /** Opens content that this node has, and announces it to the group. Blocks. */
+    /** Announces content that this node has, or declines the lease if the content cannot be opened. Blocks. */
     private void serve(ContentCache store, FetchEffect.ServeCached effect) {
         String key = effect.key();
         SourceContent file;

@@ -22,7 +22,7 @@ public final class OriginDownload {
 
     private static final int BUFFER_BYTES = 256 * 1024;
 
-    /** A failure of parallel ranges after this many bytes counts as sporadic. An earlier one ends their use. */
+    /** Parallel ranges are tried again if they fail after this many bytes. If earlier, one connection is used. */
     private static final long SPORADIC_FAILURE_AFTER_BYTES = 1L << 30;
 
     /** The pause after parallel ranges fail, so that an origin with a connection limit notices they are closed. */
@@ -90,7 +90,10 @@ public final class OriginDownload {
         }
     }
 
-    /** Origins refuse ranges with all kinds of errors, so every error is retried. Throws only for a Retry-After. */
+    /**
+     * Copies parallel ranges to the sink. Origins refuse ranges with all kinds of errors, so after an {@link
+     * OriginException} this returns and the caller continues. Only a retryable one with a Retry-After is rethrown.
+     */
     private void copyRanges(InputStream ranges, Sink sink) throws IOException {
         long start = position;
         try {

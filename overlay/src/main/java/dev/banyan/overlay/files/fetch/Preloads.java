@@ -58,7 +58,7 @@ public final class Preloads {
      * The cache entries of files that are preloaded together.
      *
      * @param lengths in bytes, by the file name of the cache entry
-     * @param skipped the number of files that their origin refuses, or that cannot be shared
+     * @param skipped the number of files whose check at the origin failed, or that cannot be shared
      */
     public record Entries(Map<String, Long> lengths, int skipped) {}
 
@@ -212,7 +212,7 @@ public final class Preloads {
         }
     }
 
-    /** @param draft the header with a placeholder for the lease epoch, which this method fills in */
+    /** Starts sending a cached file on the event loop, after filling in the lease epoch of {@code draft}. */
     private void send(String key, TransferHeader draft, CachedFile file, PendingFetch.Preload preload) {
         boolean accepted = group.runOnLoop(() -> {
             OriginFetch fetch = new OriginFetch(key, group.core().nextLeaseEpoch(key), true);

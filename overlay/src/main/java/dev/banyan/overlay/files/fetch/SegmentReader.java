@@ -38,7 +38,7 @@ final class SegmentReader extends BlockInputStream {
 
     private static final Duration DELIVERY_POLL = Duration.ofMillis(20);
 
-    /** A requested segment. The open cursor prevents its eviction. */
+    /** A requested segment. If it had to be transferred, the open cursor prevents its eviction. */
     private record RequestedSegment(String key, SharedCopy copy, SharedCopy.Cursor cursor) {}
 
     private final Segments segments;
@@ -96,7 +96,7 @@ final class SegmentReader extends BlockInputStream {
         return count;
     }
 
-    /** Returns one response for the rest. Origins check credentials only at its start, so it outlasts their expiry. */
+    /** Returns one response for all remaining bytes. A response that has begun outlasts its credentials. */
     private InputStream originResponse() throws IOException {
         InputStream body = originResponse;
         if (body == null) {

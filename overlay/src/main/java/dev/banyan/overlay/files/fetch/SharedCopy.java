@@ -18,7 +18,7 @@ public interface SharedCopy {
     /** Where this node gets the content. */
     FetchedContent.From from();
 
-    /** Starts reading; the copy is not evicted until the cursor is closed. */
+    /** Starts reading. An open cursor prevents the eviction of an {@link IncomingCopy}, but not of other copies. */
     Cursor open();
 
     /** One reader's handle on the copy. One thread reads; any thread may close it to abort {@link #await}. */

@@ -107,7 +107,7 @@ final class HookQueue {
 
     /**
      * Reports the run for an earlier transfer, without starting another. If no result is recorded or awaited, reports
-     * {@code fallback} if that has ended, and otherwise a failure.
+     * {@code fallback} if it is a final result ({@link HookRun#over}), and otherwise a failure.
      */
     void reportEarlierRun(String target, String transfer, HookRun fallback, Consumer<HookRun> listener) {
         Optional<HookRecord> record = records.find(target, transfer);

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The durable record of a hook run, first written before the received content is renamed to its target. The components
- * are JSON fields on disk.
+ * The durable record of a hook run. For a transfer, it is first written before the content is renamed to its target.
+ * The components are JSON fields on disk.
  *
  * @param format the version of this record's format
  * @param target path of the received file or directory

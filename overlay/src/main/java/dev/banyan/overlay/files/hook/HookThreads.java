@@ -16,7 +16,7 @@ final class HookThreads {
     private static final Logger LOG = LoggerFactory.getLogger(HookThreads.class);
     /** The maximum number of concurrent hooks of transfers, each for a different file or directory name. */
     private static final int TRANSFER_RUNS_MAX = 4;
-    /** The maximum number of concurrent hooks and health checks of deployments. */
+    /** The number of threads for the programs of deployments. Further programs queue with the hooks of transfers. */
     private static final int DEPLOYMENT_RUNS_MAX = 1024;
 
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);

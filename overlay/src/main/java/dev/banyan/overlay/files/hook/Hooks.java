@@ -189,14 +189,14 @@ public final class Hooks implements AutoCloseable {
     /**
      * Reports the run for a transfer that was finished earlier, without starting another one.
      *
-     * @param fallback the state to report if the run has no record
+     * @param fallback reported if no result is recorded or awaited; a failure is reported instead if it is not final
      * @param listener as for {@link #run}
      */
     public void reportEarlierRun(String target, String transfer, HookRun fallback, Consumer<HookRun> listener) {
         threads.runOnScheduler(() -> queue.reportEarlierRun(target, transfer, fallback, listener));
     }
 
-    /** Terminates the running hooks, which stay pending. Blocks for several seconds at most. */
+    /** Terminates the running hooks, which stay pending. Blocks until they end, for up to 30 seconds. */
     @Override
     public void close() {
         launcher.stop();

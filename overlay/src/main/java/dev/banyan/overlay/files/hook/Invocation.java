@@ -21,6 +21,7 @@ public final class Invocation {
     /** The path under which the file or directory is received or deployed. */
     final Path target;
 
+    /** The value of {@code BANYAN_DIGEST}; if empty, the digest of the file {@link #target} is computed. */
     final String version;
 
     /** Environment variables that are added to those that every hook gets, and may override them. */
@@ -51,7 +52,7 @@ public final class Invocation {
         this.variables = Map.copyOf(variables);
     }
 
-    /** Returns a copy that runs {@code program}. Cancelling either invocation cancels both. */
+    /** Returns a copy that runs {@code program}. Cancelling either cancels both, but each has its own output. */
     public Invocation withProgram(Program program) {
         return new Invocation(source, target, version, variables, program, cancelled);
     }

@@ -14,7 +14,7 @@ import java.nio.file.Path;
  * An earlier version of some content, to which a patch can be applied to restore the new version.
  *
  * @param id its cache key or its {@link #fingerprint}
- * @param hasSameName whether it is stored under exactly the same name as the new version
+ * @param hasSameName whether it was found at the new version's own path; false for sent copies and cache entries
  */
 record Base(String id, boolean hasSameName, Opener opener) {
     private static final int SAMPLE_COUNT = 16;

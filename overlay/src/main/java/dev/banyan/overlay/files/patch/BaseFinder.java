@@ -40,7 +40,7 @@ record BaseFinder(Patches.Wiring wiring) {
         return found;
     }
 
-    /** Adds a file, or a directory's newest versions. A namesake has exactly the name of the new version. */
+    /** Adds a file, or a directory's newest version; several versions if it has the same name as the new one. */
     private static void collect(Path path, boolean isNamesake, List<Base> found) {
         if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
             fingerprintedBase(Base.fileOpener(path), isNamesake).ifPresent(found::add);

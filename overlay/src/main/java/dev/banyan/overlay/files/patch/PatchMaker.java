@@ -290,7 +290,7 @@ final class PatchMaker {
         Optional.ofNullable(jobs.get(id)).ifPresent(job -> job.targetAvailable.complete(null));
     }
 
-    /** Called when a transfer ends, whether it carried a new version, a patch or unrelated content. */
+    /** Called when any transfer ends, including that of a patch. Also used to withdraw a transfer's offer. */
     void onTransferEnded(TransferId id) {
         Job job = jobs.remove(id);
         if (job != null) {

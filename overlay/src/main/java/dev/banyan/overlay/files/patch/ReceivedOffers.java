@@ -70,7 +70,7 @@ final class ReceivedOffers {
                                 .exceptionally(_ -> Decision.declined("the previous version is unreadable")));
     }
 
-    /** Blocks. */
+    /** Chooses the first offered base that this node has, unless it seems to have the new version already. Blocks. */
     private Decision chooseBase(Offer offer) {
         boolean isDownload = offer.name().isEmpty();
         List<Base> localBases = isDownload ? List.of() : baseFinder.findReceivedOrSent(offer.name());

@@ -136,7 +136,10 @@ final class SentVersions implements StorageArea {
         }
     }
 
-    /** Deletes copies beyond the limits. Every family's newest copy has priority over any second newest; the family being sent wins ties. */
+    /**
+     * Deletes copies beyond the limits. Every family's newest copy has priority over any second newest; the family
+     * being sent wins ties, and is exempt from {@link #AGE_MAX}.
+     */
     private void prune(long roomBytes, String sentPrefix) throws IOException {
         Map<String, Integer> counts = new HashMap<>();
         List<List<Copy>> byRank = new ArrayList<>();

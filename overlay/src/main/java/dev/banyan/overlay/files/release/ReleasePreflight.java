@@ -34,9 +34,9 @@ public final class ReleasePreflight {
 
     /**
      * Starts to check a release. The returned supplier blocks until the recipients have responded, and gives the number of previous versions
-     * to retain: the number in the options, or else the highest number in any recipient's last release. It throws an {@link
-     * OverlayException} if the release would reach members that the last release excluded, unless recipients are named
-     * or the options allow all members.
+     * to retain: the number in the options, or else the highest number in any recipient's last release, or else 1. It
+     * throws an {@link OverlayException} if the release would reach members that the last release excluded, unless
+     * recipients are named or the options allow all members.
      *
      * @param recipients names of members; empty for all
      */

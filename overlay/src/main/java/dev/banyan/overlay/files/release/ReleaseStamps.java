@@ -30,7 +30,7 @@ public final class ReleaseStamps {
     private final StoredClock storedClock;
     private final ReleaseClock clock = new ReleaseClock();
 
-    /** Completes when a tree neighbour has announced the available transfers, or the wait for that has timed out. */
+    /** Completes when a tree neighbour has announced the transfers on offer, or the wait for that has timed out. */
     private final AtomicReference<CompletableFuture<Boolean>> offersKnown =
             new AtomicReference<>(new CompletableFuture<>());
 
@@ -54,7 +54,7 @@ public final class ReleaseStamps {
         storedClock.raiseInBackground(millis);
     }
 
-    /** Records whether a tree neighbour is connected and has announced the available transfers. */
+    /** Records whether a tree neighbour is connected and has announced the transfers on offer (not yet ended). */
     public void setOffersKnown(boolean isKnown) {
         if (isKnown) {
             offersKnown.get().complete(true);
@@ -64,7 +64,7 @@ public final class ReleaseStamps {
     }
 
     /**
-     * Returns the clock reading for a file that is sent now. It exceeds the readings of all available transfers, which
+     * Returns the clock reading for a file that is sent now. It exceeds the readings of all transfers on offer, which
      * suffices because it is compared only with those. A node that is attaching to the tree blocks until it knows these
      * transfers, for a few seconds at most. After that timeout, the file's order depends on the wall clock.
      *

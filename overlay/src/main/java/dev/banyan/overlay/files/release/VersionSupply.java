@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Obtains the target version of a rollback if this member lacks it, by requesting a supply: a transfer that only stores
  * the version. The rollback itself activates the version, so the activation uses the rollback's stamp, and runs hooks
- * only if the rollback's sender may start them. Thread-safe.
+ * only if the rollback's sender may start them. Deployments also await their supplies here. Thread-safe.
  */
 public final class VersionSupply {
     private static final Logger LOG = LoggerFactory.getLogger(VersionSupply.class);
@@ -48,6 +48,7 @@ public final class VersionSupply {
 
     private static final int ATTEMPTS_MAX = 10;
 
+    /** Asks a holder to send {@code member} a version of directory {@code name}; see {@link VersionId}. */
     record Request(String member, String name, String manifest, String content) {
         VersionId version() {
             return new VersionId(manifest, content);

@@ -90,8 +90,8 @@ final class ReplayGuard {
         }
 
         /**
-         * Compares send times if both are known. Transfer numbers can be out of order, because a directory's transfer
-         * is numbered only after its scan.
+         * Compares incarnations, then send times if both are known, or else transfer numbers. The numbers can be out of
+         * order, because a directory's transfer is numbered only after its scan.
          */
         boolean isBefore(Position other) {
             if (id.incarnation() != other.id.incarnation()) {

@@ -88,7 +88,7 @@ public final class SourcePolicy {
     /**
      * The parts of an outgoing transfer that {@link #keepSigned} needs.
      *
-     * @param presigned the original signature, if this node is passing on a stored version
+     * @param presigned present if this node is passing on a stored version that arrived signed
      * @param publish sends a signature to the recipients; called on any thread
      * @param ended completes when the transfer needs no further signature
      */
@@ -170,7 +170,7 @@ public final class SourcePolicy {
             }
         }
 
-        /** Such a signature does not end the wait in {@link #whenReady}, because a renewed one may still arrive. */
+        /** An untrusted CA's signature does not complete {@link #whenReady}, because a renewed one may still arrive. */
         private boolean isFromUntrustedCa(TransferSignature signature) {
             try {
                 return !tls.orElseThrow()
@@ -202,7 +202,7 @@ public final class SourcePolicy {
         }
 
         /**
-         * Whether a transfer without content (a rollback) is authentic. Call after {@link #whenReady} has completed.
+         * Verifies the signature of a rollback, which has no content. Call after {@link #whenReady} has completed.
          * Blocks briefly.
          */
         public boolean isAuthentic() {

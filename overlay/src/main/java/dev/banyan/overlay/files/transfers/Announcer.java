@@ -7,7 +7,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface Announcer {
     /**
-     * Announces a transfer, or fails it if this node's session (its current membership in the group) has ended.
+     * Announces a transfer, or fails it if this node's session (its current incarnation in the group) has ended.
      *
      * @param content the whole file, if it is small enough to be part of the announcement
      * @param limitBitsPerSecond the rate at which each member may send the file; 0 for no limit

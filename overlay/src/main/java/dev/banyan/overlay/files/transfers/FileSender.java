@@ -202,7 +202,7 @@ public final class FileSender implements ReleaseSender {
         return patches.lastSent(fileName);
     }
 
-    /** Adds a note to a new transfer that names the members that might be recipients if they had not failed. */
+    /** Gives a new transfer a note that names the members that might be recipients if they had not failed. */
     public void warnOfUnreachable(Transfer transfer, SendOptions options) {
         if (transfer instanceof OutgoingTransfer outgoing) {
             outgoing.setUnreachableNotes(UnreachableNote.REPEAT.appendTo(
@@ -212,7 +212,7 @@ public final class FileSender implements ReleaseSender {
 
     /**
      * Returns the clock stamp that orders a new file. Unless this node is alone in the group, it first waits to learn
-     * of the available transfers. An edge node may not know the members yet, so it never counts as alone.
+     * of the transfers on offer. An edge node may not know the members yet, so it never counts as alone.
      */
     private long fileStamp() {
         return stamps.nextForFile(members.count() <= 1 && !wiring.self().isEdge());
@@ -427,6 +427,7 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
+    /** Checks the content, builds its header and offers patches, and then submits the transfer. */
     private OutgoingTransfer begin(
             String fileName,
             SourceContent source,
@@ -444,6 +445,7 @@ public final class FileSender implements ReleaseSender {
         return begin(new GroupTransfers.Sending(source, transfer), content, options);
     }
 
+    /** Submits a prepared transfer to the group's event loop, which announces it. */
     private OutgoingTransfer begin(GroupTransfers.Sending send, Optional<InlineContent> content, SendOptions options) {
         OutgoingTransfer transfer = send.transfer();
         if (options.allowed().contains(Allow.UNREACHABLE)) {
@@ -490,7 +492,7 @@ public final class FileSender implements ReleaseSender {
     /**
      * Resolves the recipients of a send. This node is omitted, so that the same list can be used on every node.
      *
-     * @throws OverlayException if no other member is selected
+     * @throws OverlayException if the options name recipients, but these match no other member
      */
     public RecipientSet recipients(String fileName, SendOptions options) {
         if (options.receivers().isEmpty()) {
@@ -529,7 +531,7 @@ public final class FileSender implements ReleaseSender {
         return wiring.group().host().settings().controlBytesMax() / RECIPIENT_BYTES_DIVISOR;
     }
 
-    /** Creates an unnamed temporary file for a manifest. */
+    /** Creates an unnamed temporary file in the {@link Spool}, as for a manifest. */
     public FileChannel spoolFile(String name) {
         return spool.createFile(name);
     }

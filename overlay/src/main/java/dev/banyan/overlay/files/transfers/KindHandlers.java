@@ -122,7 +122,7 @@ record KindHandlers(
         }
     }
 
-    /** Commits the file only if no later send of its name has taken effect. */
+    /** Commits the file at most once, and only if no later send of its name has been announced. */
     private final class FileHandler extends ReceiveDirectoryHandler {
         @Override
         TransferRunner receive(Start start, Path path) {

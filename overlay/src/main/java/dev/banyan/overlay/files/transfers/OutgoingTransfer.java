@@ -260,7 +260,7 @@ public final class OutgoingTransfer implements Transfer {
         }
     }
 
-    /** Completes the result after an early end, unless only this node's own rollback is still outstanding. */
+    /** Completes or fails the result after an early end, unless only this node's own rollback is outstanding. */
     synchronized void onEnded(TransferOutcome outcome, String reason) {
         if (result.isDone() || outcome.complete()) {
             return;

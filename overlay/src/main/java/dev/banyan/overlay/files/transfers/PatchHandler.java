@@ -34,7 +34,7 @@ public interface PatchHandler {
          */
         void offerForSend(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond);
 
-        /** Offers patches for a transfer of a stored version of the directory at the path {@code name}. */
+        /** Offers patches for a transfer of a stored version of the directory at this path. */
         void offerForSupply(TransferHeader header, SourceContent content, Path name);
 
         /**

@@ -23,13 +23,13 @@ public record RecipientStatus(
         RECEIVING,
         /** It has the whole file, verified. */
         VERIFIED,
-        /** It could not store the file. */
+        /** It could not store the file, or refused it. */
         FAILED,
-        /** It crashed or became unreachable before it had the file. */
+        /** It crashed or became unreachable before it had the file, or is not a member of the group. */
         GONE,
         /** It left the group before it had the file. */
         LEFT,
-        /** The transfer was cancelled before it had the file. */
+        /** The transfer was cancelled or otherwise ended before this recipient had the file. */
         CANCELLED
     }
 }

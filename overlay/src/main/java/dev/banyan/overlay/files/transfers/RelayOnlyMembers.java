@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * Removes the members without a receive directory from the results of a transfer to all members. Such members report a
- * failure rather than a result of their own kind, which older Banyan releases could not relay. The failure still counts
+ * failure, because older Banyan releases could not relay a new kind of result. The failure still counts
  * if the transfer names its recipients, or if no member has a receive directory.
  */
 final class RelayOnlyMembers {

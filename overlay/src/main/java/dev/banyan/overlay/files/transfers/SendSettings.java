@@ -9,7 +9,7 @@ import dev.banyan.tree.config.Section;
  * The settings of a source, and its choice of chunk sizes and stripes.
  *
  * @param spool where piped input is buffered
- * @param chunkBytesMax maximum chunk size; a power of two
+ * @param chunkBytesMax the largest preferred chunk size, except on a fast LAN; a power of two
  * @param stripes maximum number of stripes
  * @param fanOut maximum number of children in the group's tree
  * @param retainedBytesMax disk space for the sent versions from which patches are made
@@ -39,12 +39,13 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
      */
     private static final int LAN_DELTA_FILE_BYTES_MIN = 160 << 20;
 
+    /** The most recipients of a striped transfer that count as a small LAN group. */
     private static final int LAN_RECIPIENTS_MAX = 20;
 
     /** A chunk of this size occupies a link of 100 Mbit/s for 84 ms. */
     private static final int CHUNK_BYTES_MAX = 1 << 20;
 
-    /** The smallest file that has several stripes. Smaller files follow the group's tree, which needs no plan. */
+    /** The smallest file that is striped when sent to all members. Smaller ones follow the tree, without a plan. */
     private static final long STRIPED_BYTES_MIN = 1024 * 1024;
 
     public static SendSettings from(Section bulk, int fanOut) {

@@ -254,6 +254,7 @@ final class Spool {
             }
         }
 
+        /** Ends the input and returns its transfer, which starts only now if no chunk was completed. */
         synchronized OutgoingTransfer end() {
             writeBuffer.clear();
             diskClaim.close();

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The settings of the file that buffers piped input while it is sent, {@code banyan.bulk.spool}.
+ * The settings of the temporary files for piped input, manifests and relayed content, {@code banyan.bulk.spool}.
  *
  * @param directory empty for the temporary directory of the JVM
- * @param bytesMax the maximum size of one transfer
+ * @param bytesMax the maximum size of one piped input, and of content that is relayed through a file
  */
 public record SpoolSettings(Optional<Path> directory, long bytesMax) {
     public static SpoolSettings from(Section section) {

@@ -16,8 +16,8 @@ public final class TransferActivity {
     /**
      * The current values of the counters.
      *
-     * @param idle the time since the last progress, for the running transfer where it is longest. At a source, progress
-     *     on any recipient counts; zero if none is running
+     * @param idle the longest time since a running transfer last made progress; zero if none is running. At a
+     *     source, progress on any recipient counts
      * @param receivedBytes payload received since this node joined the group, including duplicates
      * @param duplicateBytes received payload that this node already had
      * @param rejectedChunks chunks that arrived with a wrong digest

@@ -50,7 +50,7 @@ public final class TransferHistory {
     /** See {@link RelayOnlyMembers#withClockAhead}; only for listed transfers. */
     private final Map<TransferId, Set<NodeId>> membersWithClockAhead = new LinkedHashMap<>();
 
-    /** Running downloads that have no transfer yet, because their length is unknown. Each occupies a thread. */
+    /** Running downloads that have no transfer yet, as their length is unknown. Few, since each occupies a thread. */
     private final Map<TransferId, Supplier<TransferStatus>> unannounced = new LinkedHashMap<>();
 
     /** The transfers of which this node is only an extra relay, oldest first; at most {@link #endedMax}. They are not listed. */
@@ -261,7 +261,7 @@ public final class TransferHistory {
         change(id, entry -> entry.isOver() ? entry : entry.completed());
     }
 
-    /** Also remembers {@code ahead}, from {@link RelayOnlyMembers#withClockAhead}, for use with later results. */
+    /** Records the results, and keeps {@code ahead} (see {@link RelayOnlyMembers#withClockAhead}) for later ones. */
     synchronized void recordResults(TransferId id, Set<NodeId> ahead, TransferOutcome results) {
         if (!ahead.isEmpty() && entries.containsKey(id)) {
             membersWithClockAhead.put(id, ahead);

@@ -37,7 +37,7 @@ public interface GroupActions {
     /** Sends over a tree link, as soon as it is open. Delivery is reliable and ordered while the link lasts. */
     void send(int link, TreeMessage message);
 
-    /** Sends over a tree link as {@link #send(int, TreeMessage)} does. */
+    /** Sends over a tree link through its {@link TreeBacklog}, which may delay messages, and reorder or drop plans. */
     void send(int link, TransferMessage message);
 
     /** Replaces a tree link's frequent pings with keep-alives at this interval, once it is open; 0 undoes this. */

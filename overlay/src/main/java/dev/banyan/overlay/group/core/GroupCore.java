@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A tree neighbour is a neighbour for transfers, streams and state while its tree link is open.
- *   <li>While a transfer is running on this node, the node changes its parent only after a failure.
+ *   <li>While a transfer is running on this node, the node postpones optional changes of its parent.
  *   <li>The root reports the changes of its roster, the list of the tree's members, to the transfer and state engines.
  *   <li>The {@link Attachment} and the tree builder get the same {@link Contacts}.
  * </ul>
@@ -148,7 +148,7 @@ public final class GroupCore {
         return attachment;
     }
 
-    /** The latest incarnation of a member, according to the member table. */
+    /** The latest incarnation of a member according to the member table, even if that member is no longer alive. */
     public Optional<NodeId> member(String name) {
         return memberTable.idOf(name);
     }
@@ -195,8 +195,8 @@ public final class GroupCore {
 
     /**
      * Returns the role of a peer that dials a bulk link. It is {@link LinkRole#CHILD} if the transfer is {@linkplain
-     * TransferHeader#isOpen open} or addressed to selected members. In other transfers, a tree neighbour that takes
-     * part keeps its role in the tree, and any other peer is a child.
+     * TransferHeader#isOpen open}, or has a selection (too many recipients to announce). In other transfers, a tree
+     * neighbour that takes part keeps its role in the tree, and any other peer is a child.
      *
      * @return empty if the link must be refused, because neither a plan nor the tree connects the two nodes in this transfer
      */
@@ -302,7 +302,7 @@ public final class GroupCore {
         ownEntry.register().ifPresent(value -> put(now, MemberEntry.TABLE, self.incarnation(), Optional.of(value)));
     }
 
-    /** Sets the core nodes of the group as the cluster sees them now, oldest first, including this node. */
+    /** Sets the cluster's list, oldest first and including this node, and derives the contacts again. */
     public void contacts(long now, List<NodeId> oldestFirst) {
         beginInput(now);
         contacts.clusterChanged(oldestFirst, now);
@@ -357,7 +357,7 @@ public final class GroupCore {
         finishInput();
     }
 
-    /** A tree message has arrived over the control channel. Messages from tree links are also passed here. */
+    /** Processes a tree message from the control channel. {@code received} also passes those from tree links here. */
     public void mailReceived(long now, NodeId from, TreeMessage message) {
         beginInput(now);
         if (message instanceof AttachMessage.Abdicated || message instanceof AttachMessage.Leaving) {

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 final class Introductions {
     static final int LIMIT = 64;
 
-    /** How long a member is kept after a seed last named it. A root may poll the member during this time. */
+    /** How long a root keeps, and may poll, a member after a seed last named it. Other nodes apply no time limit. */
     private static final long RETENTION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final NodeId self;

@@ -153,7 +153,7 @@ final class MemberTable {
         return count[0];
     }
 
-    /** The latest incarnation of a member. */
+    /** The latest incarnation of a member, even if it is no longer alive. */
     Optional<NodeId> idOf(String name) {
         return Optional.ofNullable(state)
                 .flatMap(table -> table.valueOf(name, StateCore.MEMBER_TABLE))

@@ -5,8 +5,9 @@
  * per member. <i>The cluster's list</i> is the group's core nodes according to Pekko Cluster. A
  * seed <i>introduces</i> members to a node by listing them.
  *
- * <p>In: events of tree links and transfers, control messages, the tree builder's candidates and the application's requests. Out: calls to its
- * {@link dev.banyan.overlay.group.core.GroupCore.Host}. It uses no sockets, clocks, threads or files.
+ * <p>The core takes events of tree links and transfers, control messages, the tree builder's candidates and the
+ * application's requests. It responds by calling its {@link dev.banyan.overlay.group.core.GroupCore.Host}, and uses no
+ * sockets, clocks, threads or files.
  */
 @NullMarked
 package dev.banyan.overlay.group.core;

@@ -34,7 +34,7 @@ public final class Enrolment {
     private static final String ROOT = "banyan";
     private static final String CONFIG_ORIGIN = "chosen when the node joined";
 
-    /** A certificate that expires within this time is renewed first, as a busy node can take so long to start TLS. */
+    /** A certificate that expires this soon is renewed at startup; a busy node can take this long to start TLS. */
     public static final Duration STARTUP_MARGIN = Duration.ofSeconds(10);
 
     private Enrolment() {}

@@ -122,8 +122,8 @@ public record IdentityDirectory(Path path) {
      * Sends the node's {@link Declaration} (its address and permitted senders) to the issuer, which also checks the
      * node's certificate. On success, stores the issuer's location.
      *
-     * @return false if the issuer refuses the certificate, for example after a revocation; true if the issuer accepts
-     *     it, is busy or is unreachable
+     * @return false if the issuer refuses the certificate, as after a revocation, or if every server has the wrong
+     *     key; true if the issuer accepts the certificate, is busy or is unreachable
      */
     public boolean redeclare(IssuerLocation issuer, ProxySettings proxySettings, Declaration declaration)
             throws IOException {

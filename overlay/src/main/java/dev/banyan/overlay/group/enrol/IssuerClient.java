@@ -79,7 +79,7 @@ public final class IssuerClient {
         withConnection(_ -> true);
     }
 
-    /** Sends a request once. */
+    /** Sends a request to the issuer's addresses in turn until one responds. Does not retry. */
     public EnrolResponse.Granted request(byte[] request) throws EnrolException {
         return requireGranted(withConnection(socket -> exchange(socket, request)));
     }

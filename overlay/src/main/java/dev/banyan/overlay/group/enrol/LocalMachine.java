@@ -96,6 +96,7 @@ public final class LocalMachine {
                 .or(() -> proxy.isPresent() && peer.isUnresolved() ? Optional.empty() : sourceAddress(peer));
     }
 
+    /** The local address on the direct route to the peer; empty if there is no usable one. Sends no packet to it. */
     private static Optional<InetAddress> sourceAddress(InetSocketAddress peer) {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(InetAddress.getByName(peer.getHostString()), peer.getPort()));

@@ -43,7 +43,7 @@ public final class GroupEvents {
         listeners.forEach(listener -> listener.accept(event));
     }
 
-    /** Adds a listener for all later events. It is called by {@link #publish}, on any thread, and must not block. */
+    /** Adds a listener for all later events. It is called on any thread, under a lock, and must not block. */
     public void addSynchronousListener(Consumer<OverlayEvent> listener) {
         listeners.add(listener);
     }
@@ -68,7 +68,7 @@ public final class GroupEvents {
         return slowReceivers.all();
     }
 
-    /** Completes the streams. */
+    /** Ends the streams and the subscriptions of {@link #listen}, once their buffered events are delivered. */
     public void close() {
         hub.close();
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts how often each receiver was too slow for each topic. Receivers beyond a limit share one counter per policy.
+ * Counts how often each receiver was too slow for each topic. At the limit on counters, new pairs share one per policy.
  * Not thread-safe.
  */
 final class SlowReceivers {

@@ -1,4 +1,4 @@
-/** The events of a group as applications see them: the event streams, the event log and the table of slow subscribers. */
+/** The events of a group as applications see them: the event streams, the journal and the counts of slow receivers. */
 @NullMarked
 package dev.banyan.overlay.group.events;
 

@@ -93,7 +93,7 @@ public final class MailService {
     }
 
     /**
-     * Returns the channel of a group.
+     * Creates a group's access to the mail links and the seeds.
      *
      * @param linkAddresses looks up a core node's link address in the group's member table; must not block
      */
@@ -112,7 +112,7 @@ public final class MailService {
         }
     }
 
-    /** Keeps mail links to these link addresses open, so that durable records arrive over them. Call it every few seconds. */
+    /** Keeps mail links to these addresses open, so that revocations can arrive. Call it every few seconds. */
     public void keepOpen(Set<String> addresses) {
         links.later(() -> tellSeedCore(now -> {
             lastKeepAliveNanos.keySet().retainAll(addresses);
@@ -245,7 +245,9 @@ public final class MailService {
             }
         }
 
-        /** Applies a seed's admission check to an edge node, which may not have contacted this core node as a seed. */
+        /**
+         * Whether to accept the peer's mail. A core node first admits an edge node, which may have used another seed.
+         */
         private boolean tryAdmit(NodeId peer) {
             return !peer.isEdge()
                     || wiring.start()

@@ -65,7 +65,7 @@ public final class ControlChannel implements TreePost {
     }
 
     @Override
-    // Control mail is delivered at most once, so a failure needs no handling.
+    // Control messages are delivered at most once, so a failure needs no handling.
     @SuppressWarnings("FutureReturnValueIgnored")
     public void send(TreeMail mail) {
         if (mail.from().isEdge() || mail.to().isEdge()) {

@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /** The ActorSystem of a node's control plane. Replaced if the cluster declares the node down. Thread-safe. */
 public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
-    /** Longest wait for an actor of this node. */
+    /** The timeout for a request to an actor or an event loop of this node, once it is running. */
     public static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
     /**

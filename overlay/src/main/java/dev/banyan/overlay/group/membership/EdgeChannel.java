@@ -17,7 +17,7 @@ public interface EdgeChannel {
         /** Reports this node's public address behind NAT; empty if the node is not behind NAT. */
         void natTested(String publicAddress);
 
-        /** A connection to the peer has opened, and the messages that were queued for it have just been sent. */
+        /** This node's dial to the peer has succeeded, and the messages queued for it have just been sent. */
         void connected(NodeId peer);
     }
 

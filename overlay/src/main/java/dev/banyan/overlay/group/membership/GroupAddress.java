@@ -26,7 +26,7 @@ public final class GroupAddress {
         return actorName(TREE_BUILDER_PREFIX, group, node);
     }
 
-    /** The name of the describer, the actor that reports this node's position in the tree to surveys. */
+    /** The name of the describer (the {@code SurveyResponder} actor), which reports this node's position to surveys. */
     public static String describerName(String group, NodeId node) {
         return actorName(DESCRIBER_PREFIX, group, node);
     }
@@ -60,7 +60,7 @@ public final class GroupAddress {
     /**
      * Returns the node of a tree builder; empty for any other actor.
      *
-     * @param self the address of this node's control channel, used if {@code ref} is local and so has no address
+     * @param self this node's control address ({@code host:port}), used if {@code ref} is local and so has no address
      */
     public static Optional<NodeId> nodeOf(ActorRef<?> ref, String self) {
         String[] parts = ref.path().name().split("\\.", 4);

@@ -64,7 +64,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     /**
      * The actor's collaborators.
      *
-     * @param tree the tree builder to register with the receptionist
+     * @param tree the tree builder to register with the receptionist; this actor stops when the builder does
      * @param settle how long a node that knows no other member waits before it reports only itself; zero for the node
      *     that founds the cluster, and empty for a node that keeps its earlier contacts until it finds others
      * @param listener receives the group's core nodes whenever they change
@@ -156,7 +156,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         return reportIfChanged();
     }
 
-    /** Also schedules a sort, because the receptionist can list a node before the cluster has reported its age. */
+    /** Updates the search, and schedules a reorder because the receptionist can list a node before its age is known. */
     private Behavior<Command> onMemberChanged(MemberChanged changed) {
         members.onEvent(changed.event());
         String address = addressOf(changed.event().member());

@@ -372,7 +372,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return this;
     }
 
-    /** Runs {@code handler} as soon as it is known whether the sender of a probe or response runs a release before 0.3.0. */
+    /** Tells {@code handler} whether the sender runs a release before 0.3.0, at once or after a test has shown it. */
     private Behavior<Command> afterReleaseTest(String address, Optional<Greeting> greeting, Consumer<Boolean> handler) {
         int version = versionsOf(greeting).newest();
         Optional<CoreGreeting> coreGreeting = greeting.flatMap(Greeting::core);

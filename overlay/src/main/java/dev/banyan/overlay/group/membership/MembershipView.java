@@ -8,7 +8,7 @@ import java.util.Optional;
  * A snapshot of a node's cluster membership.
  *
  * @param waitsFor what the node is waiting for before it can join the cluster; empty for a member
- * @param obstacle why the node cannot join through any known address; empty unless joining is certain to fail
+ * @param obstacle why the node cannot join; empty unless a diagnosis found a cause or all nodes tried are incompatible
  * @param peers the other members
  * @param othersGroups the groups that a few other members reported when this node asked them
  */

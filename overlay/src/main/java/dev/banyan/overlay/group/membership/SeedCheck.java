@@ -34,7 +34,7 @@ public final class SeedCheck {
     private static final int CERTIFICATE_CHECK_ATTEMPT = 4;
 
     public enum Outcome {
-        /** A node of this cluster answers. */
+        /** A node of this cluster answers, or a seed refuses an edge node's link only because it is busy. */
         ANSWERS,
         /** The host name does not resolve. */
         UNKNOWN_HOST,
@@ -42,7 +42,7 @@ public final class SeedCheck {
         NOBODY,
         /** The connection times out, or there is no route. */
         DROPPED,
-        /** The node is incompatible; the detail says why. */
+        /** The node is incompatible, or cannot admit edge nodes yet; the detail says why. */
         UNFIT,
         /** One of the two nodes rejects the certificate of the other; the detail says which. */
         DISTRUSTED,

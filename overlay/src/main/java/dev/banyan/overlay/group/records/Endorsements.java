@@ -40,7 +40,7 @@ public final class Endorsements {
     private static final String CUTOFF_KEY = "expiry-cutoff";
     private static final String CUTOFF_FORMAT = "banyan expiry cutoff 1";
 
-    /** The most hashes in one endorsement: a node's quota of records, plus as many kept from the previous one. */
+    /** The most hashes in one endorsement: the sum of a node's quotas of image records and of other records. */
     private static final int ENTRIES_MAX = 128;
 
     private Endorsements() {}

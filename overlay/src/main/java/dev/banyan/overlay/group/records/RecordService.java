@@ -54,11 +54,12 @@ import org.slf4j.LoggerFactory;
 public final class RecordService implements SideChannel {
     /** Receives the service's events on its thread; must not block. */
     public interface Listener {
-        /** A new record has been stored and applied. */
+        /** A new record has been applied. If its write to disk has failed, the write is still being retried. */
         void stored(DurableRecord record);
 
         /**
-         * A new revocation has been stored and applied. Not called for a known revocation that another CA has signed again.
+         * Follows {@link #stored} for a new revocation. Not called for a known revocation that another CA has signed
+         * again.
          *
          * @param cutsTree whether it revokes a child of this node, whose subtree then cannot receive the revocation through the tree
          */
@@ -192,6 +193,7 @@ public final class RecordService implements SideChannel {
                 .orElse(!record.id().isAuthoredByCa());
     }
 
+    /** Whether the record is endorsed, or is valid and its certificate did not expire before a CA's cutoff. */
     private boolean isAcceptable(DurableRecord record) {
         return tls.map(NodeTls::trust)
                 .map(trust -> (isValid(record)
@@ -229,7 +231,7 @@ public final class RecordService implements SideChannel {
     }
 
     /**
-     * Writes a record of this node, with a higher sequence than any authorised author has for the key.
+     * Signs and adds a record of this node, with a higher sequence than any authorised author has for the key.
      *
      * @param body empty for a tombstone
      * @return a future that fails if the record is too large, or this node has exhausted its quota, has been revoked or
@@ -319,7 +321,10 @@ public final class RecordService implements SideChannel {
         }
     }
 
-    /** Runs an input on the service's thread, whose queue is bounded by the number of links and their backlogs. */
+    /**
+     * Runs an input on the service's thread, then rechecks the authors that it revoked or endorsed, and sets the
+     * timers. The thread's queue is bounded by the number of links and their backlogs.
+     */
     private void runOnThread(Runnable input) {
         thread.execute(() -> {
             input.run();

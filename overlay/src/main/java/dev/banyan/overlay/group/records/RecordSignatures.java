@@ -88,7 +88,7 @@ public final class RecordSignatures {
         }
     }
 
-    /** Whether a node's record was signed with a revoked key, and was not known when the key was revoked. */
+    /** Whether a node's record was signed with a revoked key, and the revocation does not list it as kept. */
     static boolean isVoid(DurableRecord record, PeerTrust trust) {
         try {
             return !record.id().isAuthoredByCa()

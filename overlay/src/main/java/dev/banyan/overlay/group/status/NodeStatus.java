@@ -89,7 +89,7 @@ public record NodeStatus(
      *
      * @param state a {@link dev.banyan.overlay.DeploymentStatus.MemberState}
      * @param version the ID of the version that the node has activated; empty if there is none
-     * @param behind whether the node neither runs the desired version nor is waiting for its wave of the rollout
+     * @param behind whether the node neither runs the desired version nor waits for its wave, or has drifted
      * @param unfinished whether the rollout is running or paused
      * @param environment empty for the default environment
      * @param unhealthy whether the health check passed when the version was activated, but is failing now
@@ -105,7 +105,7 @@ public record NodeStatus(
             boolean unhealthy) {}
 
     /**
-     * Totals over the running transfers.
+     * The progress of the running transfers and, from {@code receivedBytes} on, totals that include ended ones.
      *
      * @param missingBytes bytes that remain to be received
      * @param waitingReceivers unfinished recipients of the transfers of which this node is the source

@@ -14,9 +14,9 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 
 /**
- * Asks another core node ({@link SurveyResponder}) for its position in the tree. Uses the control channel, which may open a connection.
- * Each returned stage fails if the member does not respond within {@code timeout}. Works only between core nodes.
- * Thread-safe.
+ * Asks another core node ({@link SurveyResponder}) for its position in the tree. Uses Pekko remoting, which may open a
+ * connection. Each returned stage fails if the member does not respond within {@code timeout}. Works only between core
+ * nodes. Thread-safe.
  */
 public record ControlSurvey(ControlSystem system, String group, Duration timeout) {
     /** The member's position in the tree. */

@@ -21,7 +21,7 @@ public final class Positions {
         return of(describe(self, tree, counters));
     }
 
-    /** As {@link #of(NodeId, Attachment, LinkCounters)}, but as a message for the control channel. */
+    /** As {@link #of(NodeId, Attachment, LinkCounters)}, but as a message for Pekko remoting. */
     public static SurveyMail.Description describe(NodeId self, Attachment tree, LinkCounters counters) {
         Map<String, LinkCounters.PeerBytes> trafficByPeer = counters.peers();
         List<SurveyMail.Neighbour> neighbours = new ArrayList<>();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** The messages with which one core node asks another for its position in the tree, over the control channel. Their wire names are in reference.conf. */
+/** The survey messages that core nodes exchange over Pekko remoting. Their wire names are in reference.conf. */
 public sealed interface SurveyMail {
     /** Asks a member for its position in the tree. */
     record Describe(ActorRef<Description> replyTo) implements SurveyMail {}

@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Responds to the surveys that core nodes send over the control channel when their query along the tree did not reach
+ * Responds to the surveys that core nodes send over Pekko remoting when their query along the tree did not reach
  * this node. Runs only on core nodes, and stops with the tree builder.
  */
 public final class SurveyResponder {

@@ -67,6 +67,7 @@ final class GatedListener extends AbstractActorWithTimers {
     private final ActorRef tcpManager;
     private final ActorRef server;
     private final PendingConnections<ActorRef> evictionPolicy;
+    /** The connections that are not authenticated yet, each with its peer's address. */
     private final Map<ActorRef, InetSocketAddress> pending = new HashMap<>();
     private final Map<ActorRef, SSLEngine> engines = new HashMap<>();
     private final Set<ActorRef> exemptedByQuota = new HashSet<>();

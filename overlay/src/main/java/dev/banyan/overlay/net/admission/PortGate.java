@@ -52,7 +52,10 @@ public final class PortGate extends Inet.AbstractSocketOption {
         return new PortGate(name, Handshake.HTTP_REQUEST, timeout);
     }
 
-    /** Clears the revocation check. An unauthenticated connection gets a new timeout, but can still be evicted. */
+    /**
+     * Call for each request. Clears the revocation check, and restarts the timeout of an unauthenticated connection,
+     * which can still be evicted.
+     */
     public void onRequest(InetSocketAddress peer) {
         setRevocationCheck(peer, () -> false);
         tellListener(new GatedListener.RequestReceived(peer));

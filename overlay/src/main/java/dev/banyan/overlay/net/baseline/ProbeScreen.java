@@ -11,7 +11,7 @@ import java.util.Map;
  * Holds back the discovery probes and responses from another core node until a test has shown whether it runs a release before 0.3.0
  * ({@link Baseline#isOlderCoreNode}), and caches the result by control address. Not thread-safe. Time is monotonic.
  *
- * @param <M> a probe or a response
+ * @param <M> a held probe or response, or the handler that will process it
  */
 public final class ProbeScreen<M> {
     /** How long a result is valid. Short, because a node of another release may take over the address. */

@@ -255,7 +255,7 @@ final class AcceptStage implements Stage, OfferedLink {
         }
     }
 
-    /** Rejects the connection, unless its hello has been validated since {@link #evict} was called. */
+    /** Refuses the connection, unless its hello has been validated since {@link #evict} was called. */
     private void rejectEvicted() {
         if (hello == null) {
             reject(

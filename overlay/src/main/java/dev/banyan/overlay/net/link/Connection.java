@@ -319,7 +319,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Resets the connection because the link or the node is aborting. */
+    /** Resets the connection because the link or the node is aborting. May be called on any thread. */
     void abort() {
         if (forwardToLoop(this::abort)) {
             return;
@@ -332,7 +332,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         stage.aborted();
     }
 
-    /** Closes gracefully because the node is stopping. */
+    /** Closes gracefully because the node is stopping. May be called on any thread. */
     void stop() {
         if (!forwardToLoop(this::stop)) {
             stage.stop();
@@ -600,7 +600,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The closing stage: discards all further input until the socket closes. */
+    /** Discards all input. It is the stage of a closing connection, and the placeholder before the first stage. */
     private final class Draining implements Stage {
         private final Outbound outbound;
 

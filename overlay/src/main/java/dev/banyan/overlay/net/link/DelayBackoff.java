@@ -105,7 +105,7 @@ final class DelayBackoff {
     /**
      * The delay counts as unchanged while it stays above this fraction of its peak. The link adds up the delay that its
      * drains should have removed. If that sum exceeds {@link #FOREIGN_FACTOR} times the peak and the delay is still
-     * unchanged, the delay is attributed to foreign traffic.
+     * unchanged, the delay is attributed to foreign traffic, and that multiple of the peak becomes the target.
      */
     private static final double UNCHANGED_FRACTION = 0.75;
 
@@ -114,6 +114,7 @@ final class DelayBackoff {
     /**
      * The measurements of one interval in which the link had data to deliver.
      *
+     * @param nanos the length of the interval
      * @param queueNanos the latest measurement of the queueing delay towards the peer
      * @param ageNanos the age of that measurement: the time since the measured bytes were sent
      */

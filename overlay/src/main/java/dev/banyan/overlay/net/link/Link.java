@@ -21,7 +21,7 @@ public interface Link {
 
     LinkKind kind();
 
-    /** The name of the group that the link belongs to. */
+    /** The name of the link's group. A mail link belongs to none, and has a placeholder that shows its purpose. */
     String group();
 
     /** The negotiated protocol version. */
@@ -99,7 +99,7 @@ public interface Link {
     /**
      * Reduces the traffic of an idle link: replaces its frequent pings with keep-alives at the given interval, and
      * extends the failure timeouts accordingly. An interval of 0 restores the pings. The peer must make the same
-     * change. Has no effect on links with a protocol version below 5. On the link's event loop only.
+     * change. On the link's event loop only.
      */
     void setKeepAlive(long keepAliveNanos);
 
@@ -115,8 +115,9 @@ public interface Link {
     void close(String reason);
 
     /**
-     * Closes the link because the peer violated the protocol. The reason is counted, logged, and sent to the peer in a
-     * BYE frame. Higher layers call this when a payload is malformed or has values out of range.
+     * Closes the link because the peer violated the protocol or is too old. The reason is counted, logged, and sent to
+     * the peer in a BYE frame. Higher layers call this when a payload is malformed or has values out of range. After
+     * {@link LinkReason#VERSION_MISMATCH}, the peer's later handshakes are refused too.
      */
     void fail(LinkReason reason, String detail);
 

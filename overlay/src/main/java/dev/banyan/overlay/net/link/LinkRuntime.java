@@ -46,7 +46,7 @@ final class LinkRuntime {
     private final AtomicInteger connectionCount = new AtomicInteger();
     /** The number of open links that are not idle, excluding mail links. */
     final AtomicInteger fullRateLinks = new AtomicInteger();
-    /** The accepted connections whose handshake is unfinished. Guarded by its own monitor. */
+    /** The accepted connections whose hello has not been validated. Guarded by its own monitor. */
     private final PendingConnections<AcceptStage> handshakes;
 
     volatile Identity identity;

@@ -37,7 +37,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Manages the links of one node: accepts them on the node's data port, and dials peers. Thread-safe. */
+/** Manages the links of one node: accepts them on the node's link port, and dials peers. Thread-safe. */
 public final class LinkService implements AutoCloseable {
     /**
      * The dependencies of a link service.
@@ -88,7 +88,7 @@ public final class LinkService implements AutoCloseable {
     }
 
     /**
-     * Binds the data port and starts the service. Blocks until the port is bound.
+     * Binds the link port and starts the service. Blocks until the port is bound.
      *
      * @throws LinkServiceException if the port cannot be bound, or epoll is configured and does not load
      */
@@ -391,7 +391,8 @@ public final class LinkService implements AutoCloseable {
      *
      * @param address the peer's link address. An unresolved host name is resolved on a separate thread or, if the
      *     connection goes through the HTTP proxy set in {@code banyan.link.proxy}, by that proxy
-     * @param peer the expected peer; the dial fails if another node or another incarnation responds
+     * @param peer the expected peer; the dial fails if another node or another incarnation responds. A mail link may
+     *     pass {@link LinkKind.Mail#ANY_NODE}.
      */
     public void dial(InetSocketAddress address, NodeId peer, String group, LinkKind kind, LinkListener listener) {
         EventLoop loop = listener.loop().orElseGet(this::nextFileLoop);

@@ -28,7 +28,7 @@ import java.util.Optional;
  * @param unsentHardLimit a link is closed if its unsent bytes exceed this limit plus one data frame
  * @param ahead the size of a bulk link's send queue, expressed as the time that the link takes to deliver its contents
  * @param upLimitBitsPerSecond the limit on the combined send rate of the node's bulk links; 0 for no limit
- * @param upBurst the size of the send limit's token bucket, expressed as a time at the limit's rate
+ * @param upBurst the size of the token bucket of each send or receive limit, as a time at the limit's rate
  * @param downLimitBitsPerSecond the limit on the combined receive rate of the node's bulk links; 0 for no limit
  * @param emulationBufferBytes if network latency is emulated, the delayed bytes per link above which reading pauses
  * @param liveness the ping intervals and failure timeouts
@@ -99,7 +99,7 @@ public record LinkSettings(
         return from(section, false);
     }
 
-    /** Reads and checks {@code banyan.link}. An edge node allows fewer pending handshakes, because it is never a seed. */
+    /** Reads and checks {@code banyan.link}. An edge node, which is rarely a seed, allows fewer pending handshakes. */
     public static LinkSettings from(Section section, boolean edge) {
         return new LinkSettings(
                 ListenSettings.from(section),

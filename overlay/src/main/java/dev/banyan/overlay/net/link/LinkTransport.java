@@ -50,7 +50,7 @@ final class LinkTransport {
      * short of CPU time. The protocols that maintain the distribution trees therefore run on separate loops, because a
      * node that is silent for a second is suspected of having failed.
      *
-     * @param fileLoops the loops that accept connections and carry file transfers
+     * @param fileLoops the loops that accept connections, and carry file transfers and mail links
      * @param groupLoops the loops that run the protocols of groups, and carry their tree links
      */
     private record Loops(EventLoopGroup fileLoops, EventLoopGroup groupLoops) {

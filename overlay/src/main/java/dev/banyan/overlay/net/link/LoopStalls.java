@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Counts the stalls of one node's event loops, and their duration. A stall is a period in which a loop could not run a
- * timer that was due. Each connection reports when its ping timer fires late, so no extra timer is needed. Thread-safe.
+ * timer that was due. Each link reports when its ping timer fires late, so no extra timer is needed. Thread-safe.
  */
 public final class LoopStalls {
     /** The shortest delay that counts as a stall. Shorter delays are normal on a busy machine, and harmless. */

@@ -648,6 +648,7 @@ final class OpenLink implements Link, Stage {
         }
     }
 
+    /** Counts and logs an error, and ends the link with a BYE. Unlike {@link #fail}, on the event loop only. */
     @Override
     public void fault(LinkReason reason, String detail) {
         if (!ended) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record Packet(int kind, boolean bulk, @Nullable NodeId to, List<Integer> ahead, List<Integer> back, byte[] payload) {
-    /** The first frame on a link. Nodes of 0.3.0 route no packets to a neighbour whose first frame is not this greeting. */
+    /** The first frame after the handshake. Release 0.3.0 routes nothing to a neighbour that starts with another. */
     static final int HELLO = 0;
 
     static final int TO_MEMBER = 1;

@@ -9,7 +9,7 @@ public interface PacketListener {
     void received(Destination.Path from, byte[] payload);
 
     /**
-     * A packet to a {@link Destination.Member} could not be delivered, because the member was not found.
+     * A packet to a {@link Destination.Member} could not be delivered, because no route to the member was found.
      *
      * @param head the start of its payload, at most {@link #RETURNED_BYTES} bytes
      */

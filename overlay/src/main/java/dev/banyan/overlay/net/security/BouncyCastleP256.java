@@ -21,8 +21,8 @@ import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 
 /**
- * ECDSA with Bouncy Castle's lightweight API, which needs no security provider. Bouncy Castle is an optional dependency, so no
- * other class of the Banyan library may refer to it.
+ * ECDSA with Bouncy Castle's lightweight API, which needs no security provider. Bouncy Castle is an optional
+ * dependency, so this must be the only class of the Banyan library that uses it.
  */
 final class BouncyCastleP256 implements FastEcdsa.Curve {
     private static final int SIGNATURE_BYTES_MAX = 72;

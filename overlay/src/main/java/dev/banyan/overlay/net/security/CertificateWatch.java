@@ -71,7 +71,7 @@ public final class CertificateWatch {
      * Loads the credentials now.
      *
      * @param settings must have credentials; may name other files than before
-     * @throws ConfigException if the files are invalid; nothing changes then
+     * @throws ConfigException if the files are invalid; the node then keeps its previous credentials
      */
     public synchronized void load(Section settings) {
         SecuritySettings parsed = SecuritySettings.from(settings);
@@ -108,7 +108,7 @@ public final class CertificateWatch {
         return files;
     }
 
-    /** Warns of a near expiry, at most once a day. */
+    /** Logs that the credentials are due for renewal or have expired, at most once a day. */
     private void warnOfExpiry() {
         Instant now = clock.instant();
         Expiry expiry = tls.expiry();

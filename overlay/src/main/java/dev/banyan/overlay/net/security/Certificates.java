@@ -155,7 +155,10 @@ public final class Certificates {
         }
     }
 
-    /** A fast path for a typical P-256 certificate issued directly by the CA. The JDK's path builder takes ten times as long. */
+    /**
+     * A fast path for a typical P-256 certificate issued directly by the CA; the JDK's path builder takes ten times as
+     * long. False is inconclusive: it is also returned for other key types, and until {@link FastEcdsa} has loaded.
+     */
     private static boolean isDirectlyIssued(X509Certificate leaf, X509Certificate authority) {
         Set<String> critical = leaf.getCriticalExtensionOIDs();
         try {

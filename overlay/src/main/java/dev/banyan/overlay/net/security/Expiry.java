@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The expiry of a node's credentials: the earliest among its certificate, the intermediate CAs and the trusted CA.
+ * The earliest expiry among one or more certificates, such as a node's own, its intermediate CAs and its trusted CA.
  *
  * @param subject the subject of the certificate that expires first
  * @param since the start of that certificate's validity
@@ -24,7 +24,8 @@ public record Expiry(String subject, Instant since, Instant at) {
     private static final int VALIDITY_DIVISOR = 3;
 
     /**
-     * Returns the expiry, even if past, of the certificates that {@code banyan.security} configures; empty if there are none.
+     * Returns the earliest expiry, even if past, of the certificates that {@code banyan.security} configures; empty if
+     * there are none.
      *
      * @throws com.typesafe.config.ConfigException if the files cannot be read
      */

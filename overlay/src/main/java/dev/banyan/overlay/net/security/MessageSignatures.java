@@ -29,7 +29,7 @@ public final class MessageSignatures {
         REPORT,
         /** Messages of a topic. */
         TOPIC,
-        /** A request to a store of durable topics, or its response. */
+        /** A request to purge a durable topic, or a response of a store of durable topics. */
         STORE;
 
         /** The name in metrics and logs. */
@@ -107,7 +107,7 @@ public final class MessageSignatures {
         return tls().signer().sign(bytesToSign(kind, group, author, content));
     }
 
-    /** Checks that {@code author} signed the content, with a certificate valid now. Call only if {@link #canSign}. */
+    /** Checks that {@code author} signed with a trusted, unexpired certificate. Call only if {@link #canSign}. */
     public Verdict verify(Kind kind, String group, String author, byte[] content, Proof proof) {
         return verify(kind, group, author, content, proof, Instant.now());
     }

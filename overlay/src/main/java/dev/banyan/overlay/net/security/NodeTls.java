@@ -125,7 +125,7 @@ public final class NodeTls implements AutoCloseable {
         return current.linkContexts().newClientHandler(allocator);
     }
 
-    /** Returns the engines for the control channel (Pekko remoting), which use the same credentials with the JDK's TLS. */
+    /** Returns the TLS provider for the control channel (Pekko remoting): the same credentials, with the JDK's TLS. */
     public SSLEngineProvider controlEngines() {
         servesControlChannel = true;
         current().credentials().jdkContexts(); // Throws now, not at the first connection, if they are unusable.

@@ -53,7 +53,7 @@ public record PemFile(Path file, List<Block> blocks) {
         }
     }
 
-    /** Many times the size of a system's CA bundle. */
+    /** Bytes beyond this limit are ignored. It is many times the size of a system's CA bundle. */
     private static final int BYTES_MAX = 16 << 20;
 
     private static final Pattern BLOCK =

@@ -10,14 +10,14 @@ import java.util.Optional;
  *
  * @param credentials the node's key and certificates; without them nothing is encrypted
  * @param library the TLS implementation of links
- * @param insecure whether unencrypted channels may be reachable from other machines
+ * @param insecure whether unencrypted traffic may leave this machine, and hooks may run without certificates
  */
 public record SecuritySettings(Optional<Files> credentials, Library library, boolean insecure) {
     /**
      * The PEM files of the credentials.
      *
      * @param certificate the node's certificate and any intermediate CAs
-     * @param trusted the CAs that issue the certificates of other nodes
+     * @param trusted the CAs that issue the certificates of this node and its peers
      */
     public record Files(Path certificate, Path key, Path trusted) {}
 

@@ -42,7 +42,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
     /**
      * Loads the faster implementation of P-256 in the background. Without this call, it is loaded only after many signature operations.
      *
-     * @return completes with false if Bouncy Castle is not on the class path
+     * @return completes with false if Bouncy Castle is not on the class path or fails its self-test
      */
     public static CompletionStage<Boolean> preloadFastEcdsa() {
         return FastEcdsa.load();
@@ -53,7 +53,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
         return chain.getFirst();
     }
 
-    /** Signs a statement, which is any byte string that starts with a type tag. The tag prevents confusion between types of statement. */
+    /** Signs a statement. It must start with a type tag, so that it cannot be taken for another type of statement. */
     public Proof sign(byte[] statement) {
         return new Proof(chain, sign(key, statement));
     }

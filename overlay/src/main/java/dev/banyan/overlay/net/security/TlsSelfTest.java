@@ -9,7 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs a node's TLS handshake with itself, in memory. Credentials that fail this test would fail with every other node.
+ * Performs a node's TLS handshake with itself, in memory, and checks that the certificate names the node. Credentials
+ * that fail this test would fail with every other node.
  */
 final class TlsSelfTest {
     /** The maximum number of exchanges between the two ends. Generous, because a large certificate chain may need several. */

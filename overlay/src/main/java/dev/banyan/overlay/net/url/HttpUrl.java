@@ -209,7 +209,7 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
         return host + (port == defaultPort(scheme) ? "" : ":" + port);
     }
 
-    /** Scheme, host and port. */
+    /** The scheme and the {@link #authority}, as in {@code https://example.com}. */
     public String server() {
         return scheme + "://" + authority();
     }
@@ -224,7 +224,7 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
         return URI.create(scheme + "://" + (userInfo.isEmpty() ? "" : userInfo + "@") + authority() + target());
     }
 
-    /** The decoded path after its last slash, which may be an encoded one; empty if the path ends with a slash. */
+    /** The part of the decoded path after its last slash ({@code %2F} counts as one); empty if nothing follows. */
     public String lastSegment() {
         String decoded = PercentEncoding.decode(path, false);
         return decoded.substring(decoded.lastIndexOf('/') + 1);

@@ -7,7 +7,8 @@ import java.util.List;
  * A node's role (core or edge), and the settings that only an edge node uses.
  *
  * @param isEdge whether {@code banyan.role} is {@code edge}
- * @param seeds the link addresses ({@code host:port}) at which an edge node finds members; unused by core nodes
+ * @param seeds the link addresses ({@code host:port}) at which an edge node finds members; a core node does not join
+ *     through them
  * @param inbound whether the node accepts links; false only for an edge node
  */
 public record EdgeSettings(boolean isEdge, List<String> seeds, boolean inbound) {

@@ -38,7 +38,7 @@ public final class Exposure {
             "must be empty without certificates if a hook or health check is set, because any node that joins can claim any name; set"
                     + " banyan.security.certificate, key and trusted, or set banyan.security.insecure = on if everyone"
                     + " who can reach the ports may trigger them";
-    /** A host name that contains one of these words is assumed to resolve to a loopback address on purpose. */
+    /** Loopback host names. A longer name that contains one is assumed to resolve to loopback on purpose. */
     private static final List<String> LOOPBACK_NAMES = List.of("localhost", "loopback");
 
     private Exposure() {}

@@ -54,8 +54,9 @@ public final class NodeConfig {
     private NodeConfig() {}
 
     /**
-     * Reads a HOCON file. In descending precedence, values come from {@code overrides}, the file, system properties and
-     * the defaults. Only the overrides and the file are checked for unknown keys.
+     * Reads a standalone node's HOCON file. In descending precedence, values come from {@code overrides}, the file,
+     * system properties and the defaults; the settings stored by joining a cluster replace defaults. Only the overrides
+     * and the file are checked for unknown keys.
      *
      * @param file all its keys must be below {@code banyan}
      * @param overrides each {@code KEY=VALUE}, where the value is HOCON or else a plain string; the last one for a key

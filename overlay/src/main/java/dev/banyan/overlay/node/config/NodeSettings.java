@@ -38,7 +38,7 @@ import java.util.function.UnaryOperator;
  * @param mainGroup the group that a standalone node joins
  * @param stateDirectory where the node persists its state, if anywhere
  * @param control the listen and advertised addresses of the control channel
- * @param seeds {@code host:port} of the seed nodes; if empty, the node founds a cluster
+ * @param seeds the control addresses of a core node's seeds; without any, it founds a cluster or rejoins its own
  * @param edge the node's role (core or edge), and the settings that only an edge node uses
  * @param light whether to minimize threads, for many nodes in one JVM
  * @param logLevel the log level of a standalone node
@@ -47,7 +47,7 @@ import java.util.function.UnaryOperator;
  * @param authorized the deployers ({@code banyan.deploy.from}), who may also send files, purge topics and send queries
  *     unless a more specific list applies. Empty if all members may do so, because the node has no certificates or its
  *     configuration names no deployers
- * @param closeTimeout maximum duration of leaving the cluster gracefully
+ * @param closeTimeout the maximum wait for each step of stopping, such as leaving the cluster or ending the ActorSystem
  * @param localPause the process counts as paused if no thread of the node has run for this long
  */
 public record NodeSettings(

@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Configures a node's ActorSystem from Banyan's settings and Pekko's defaults, ignoring the application's Pekko settings. */
+/**
+ * Configures a node's ActorSystem from Banyan's settings and Pekko's defaults. Ignores {@code pekko.*} keys in the
+ * application's files and system properties.
+ */
 public final class PekkoConfig {
     /** Restores defaults that a library's reference.conf might override, and keeps Pekko from exiting the JVM. */
     private static final Config ISOLATION = ConfigFactory.parseString("""

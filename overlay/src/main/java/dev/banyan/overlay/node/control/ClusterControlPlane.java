@@ -422,7 +422,7 @@ final class ClusterControlPlane implements ControlPlane {
         return isEphemeral ? known.getPort().get() : settings.control().port();
     }
 
-    /** Retries while the old socket lingers or another process has the port. Empty if the node begins to stop. */
+    /** Retries while the old socket or another process has the port, but finally throws. Empty if the node stops. */
     private Optional<ControlSystem> createWithRetries(int port) {
         for (int attempt = 1; ; attempt++) {
             try {

@@ -57,7 +57,7 @@ public interface ControlPlane {
     /** Returns this node's ID for an incarnation. {@code linkAddress} is the address at which this node accepts links. */
     NodeId nodeId(long incarnation, String linkAddress);
 
-    /** Returns the cluster view for the seed service; empty on an edge node. Call once, before {@link #join}. */
+    /** Creates this node's directory of the core nodes; empty on an edge node. Call once, before {@link #join}. */
     Optional<CoreCluster> cluster(Optional<StateDirectory> state, String linkAddress);
 
     /** Joins the cluster in the background, and rejoins it when necessary. Call once. */
@@ -66,7 +66,7 @@ public interface ControlPlane {
     /** The current ActorSystem, which may be about to be replaced. */
     ControlSystem current();
 
-    /** Runs a task with the current ActorSystem, after any replacement that is in progress. Tasks do not overlap. */
+    /** Runs a task on this thread with the current ActorSystem, after any ongoing replacement. Tasks do not overlap. */
     <T> T withCurrentSystem(Function<ControlSystem, T> task);
 
     /** Like {@link #withCurrentSystem(Function)}, but delayed, on another thread; skipped if the node stops. Does not block. */
@@ -85,9 +85,9 @@ public interface ControlPlane {
     /** Marks the node as stopping, so that it no longer rejoins its cluster. Waits for any ongoing replacement of the ActorSystem. */
     void beginStop();
 
-    /** Leaves the cluster gracefully. */
+    /** Leaves the cluster gracefully. May first block for up to a second, if a join request is unanswered. */
     CompletableFuture<Done> leave();
 
-    /** Terminates the ActorSystem without notifying other nodes, and waits at most {@code timeout} for the termination. */
+    /** Terminates the ActorSystem without leaving the cluster, and waits at most {@code timeout} for that. */
     void terminate(Duration timeout);
 }

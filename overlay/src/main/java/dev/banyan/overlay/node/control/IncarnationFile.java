@@ -38,7 +38,7 @@ record IncarnationFile(Path file) {
                 .writeEvenIfDiskFull(Checksum.append((COPY_FORMAT + incarnation).getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** Returns 0 if the file has been deleted, or if both it and the copy are damaged. */
+    /** Returns the higher of the undamaged numbers in the file and the copy; 0 if none, or if the file is missing. */
     long read() throws IOException {
         if (!Files.exists(file)) {
             return 0;

@@ -176,7 +176,7 @@ public final class StateDirectory implements AutoCloseable {
     /**
      * Chooses and stores the incarnation of a node that starts or rejoins now; see {@link #incarnationAfter}.
      *
-     * @param nowMillis the wall clock
+     * @param nowMillis the wall clock, or a higher number that the result must reach
      */
     public long nextIncarnation(long nowMillis) {
         Path file = directory.resolve("incarnation");
@@ -239,7 +239,7 @@ public final class StateDirectory implements AutoCloseable {
         save("members", "the member list ", String.join("\n", members).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the link addresses saved by {@link #rememberContacts}; none if the file is missing or unreadable. */
+    /** Returns what {@link #rememberContacts} saved; none if the file is missing, unreadable or for other seeds. */
     public RememberedNetwork contacts(List<String> seeds) {
         Path file = directory.resolve("contacts");
         try {

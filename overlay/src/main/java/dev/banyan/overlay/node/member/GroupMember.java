@@ -155,7 +155,7 @@ public final class GroupMember implements Group {
         features.lifecycle.stopFeatures();
     }
 
-    /** Passes the node's upload limit and cross-site limit to the group's core; 0 for no limit. */
+    /** Passes the node's upload limit and cross-site limit to the {@code GroupCore}; 0 for no limit. */
     public void applyLimits(long upBitsPerSecond, long crossSiteBitsPerSecond) {
         features.applyLimits(upBitsPerSecond, crossSiteBitsPerSecond);
     }
@@ -235,6 +235,7 @@ public final class GroupMember implements Group {
         return features.members.versions();
     }
 
+    /** The members that have failed without leaving, as opposed to the live {@link #unreachablePeers}. */
     public UnreachableMembers unreachableMembers() {
         return features.unreachable;
     }
@@ -263,7 +264,7 @@ public final class GroupMember implements Group {
         return features.surveys.askLastChange(member).map(Callbacks::onCallbackThread);
     }
 
-    /** Returns the download requests, for the servers of a standalone node. */
+    /** Returns the handler of download requests, for the servers of a standalone node. */
     public FetchRequests fetchRequests() {
         return fetches().requests();
     }
@@ -481,7 +482,7 @@ public final class GroupMember implements Group {
                 features.traffic.get().ask(transferId, sites()).thenApply(SurveyedTraffic::traffic));
     }
 
-    /** Finds, in 1 to 9 s, the bottleneck of the slowest known recipient; empty if none is receiving. */
+    /** Finds, in 1 to 9 s, the bottleneck of this node or else of the slowest recipient; empty if none is receiving. */
     public CompletionStage<Optional<Bottleneck>> bottleneck(String transferId) {
         return Callbacks.onCallbackThread(features.bottlenecks.get().find(TrafficSurvey.parse(transferId)));
     }

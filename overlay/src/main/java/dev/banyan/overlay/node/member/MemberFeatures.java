@@ -33,8 +33,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Creates and connects the features of a {@link GroupMember}. They outlive a session (one join of the group); the
- * features of a single session are in {@link SessionFeatures}. A {@link Lazy} feature must not be loaded before its
- * first use, so refer to its methods in lambdas and not by method references. Any thread.
+ * features of a single session are in {@link SessionFeatures}. The class of a {@link Lazy} feature must not be loaded
+ * before its first use, so refer to its methods in lambdas and not by method references. Any thread.
  */
 final class MemberFeatures {
     /** The query by which a member announces its restricted topics, so that their publishers sign the messages. */

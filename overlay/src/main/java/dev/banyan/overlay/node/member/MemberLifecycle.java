@@ -28,8 +28,8 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
      */
     private volatile CompletionStage<Boolean> currentDiscovery = CompletableFuture.completedFuture(false);
     /**
-     * The discovery of stores at the first parent. The first acknowledgement of a message waits for it, so that a publisher knows whether its
-     * topic is stored.
+     * The discovery of stores at the first parent. {@link #contact} is not established until it completes, so that a
+     * publisher knows before its first acknowledgement whether its topic is stored.
      */
     private volatile CompletableFuture<Boolean> firstDiscovery = CompletableFuture.completedFuture(false);
     /** The topic counters of earlier sessions. */

@@ -47,7 +47,7 @@ final class StateBinding implements QueryService.Group {
         return new Actions(group, links);
     }
 
-    /** Returns the sorted names of the other members, and rejected owners, without a signed member table entry. */
+    /** Returns the sorted names of the other members from which no signed member table entry has arrived. */
     List<String> unsignedMembers() {
         return unsigned.find(member.members.names(), member.self, tables);
     }

@@ -18,7 +18,10 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 final class StoppedMembers {
-    /** Enough for a reboot, but short: a listed member makes sends fail, even if an autoscaler has removed it. */
+    /**
+     * How long a stopped member stays listed. Enough for a reboot, but short, because sends that select a listed member
+     * fail, even if an autoscaler has removed it.
+     */
     static final Duration RETENTION = Duration.ofMinutes(15);
 
     private static final String TABLE = Tables.RESERVED_PREFIX + "stopping";
@@ -46,7 +49,7 @@ final class StoppedMembers {
         var _ = tables.reservedTable(TABLE, TopicCodec.text()).put("signal");
     }
 
-    /** Adds members with a marker, removes those that have returned or expired, and returns all, sorted by name. */
+    /** Adds the members that wrote a marker, drops returned or expired ones, and returns the rest, sorted by name. */
     synchronized List<LostMember> refresh(Instant now) {
         tables.forEach(TABLE, (entry, _) -> {
             if (stopped.size() < MEMBERS_MAX) {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends and answers queries for disk usage. Queries are unsigned, so answering must change nothing. Thread-safe. */
+/** Sends and answers queries for disk usage. Askers are not verified, so answering must change nothing. Thread-safe. */
 public final class StorageSurvey {
     static final String TOPIC = QueryService.RESERVED_PREFIX + "storage-usage";
 

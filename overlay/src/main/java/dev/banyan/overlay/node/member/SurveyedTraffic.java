@@ -8,7 +8,8 @@ import java.util.TreeMap;
 /**
  * The links of a transfer, with the sites of the members at their ends.
  *
- * @param sites the site of each live member and each failed recipient, by member name
+ * @param sites by member name, the site of each live member, and of each departed recipient that a sender in another
+ *     site has reported
  */
 public record SurveyedTraffic(TransferTraffic traffic, SortedMap<String, String> sites) {
     public SurveyedTraffic {

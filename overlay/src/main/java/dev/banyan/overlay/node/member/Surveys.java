@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks members about their positions in the tree, and responds to their queries. Queries travel along the tree and open no connection. A core node
- * also asks other core nodes directly, by actor message, if they are silent for half of the timeout or do not know the query. Any thread.
+ * also asks other core nodes directly, by actor message, if the tree yields no usable response within half of the
+ * timeout. Any thread.
  */
 final class Surveys {
     private static final Duration TIMEOUT_PER_MEMBER = Duration.ofMillis(8);

@@ -6,7 +6,7 @@ import dev.banyan.overlay.TopicStats;
 final class TopicTotals {
     private TopicTotals() {}
 
-    /** Returns the gauges of {@code now}, and the sums of the counters of both arguments. */
+    /** Returns the gauges of {@code current}, and the sums of the counters of both arguments. */
     static TopicStats sum(TopicStats former, TopicStats now) {
         return new TopicStats(
                 now.topics(),

@@ -96,7 +96,7 @@ final class DependencyFilter
         };
     }
 
-    /** Whether this is a web application with Gson or JSON-B. One without Jackson's modules has excluded Jackson. */
+    /** Whether this is a web application with Gson or JSON-B. Without Jackson's modules, these replace Jackson. */
     private boolean hasReplacedJackson() {
         return isPresent("org.springframework.web.servlet.DispatcherServlet")
                 && (isPresent("com.google.gson.Gson") || isPresent("jakarta.json.bind.Jsonb"));

@@ -37,13 +37,14 @@ public final class LoopClock implements NodeClock {
     private final Consumer<Duration> onPause;
     private volatile @Nullable Binding binding;
 
-    /** The total time for which the clock was stopped while it followed the loop. Set by {@link #stop}. */
+    /** The total time for which the clock was paused while it followed the loop. Set by {@link #stop}. */
     private volatile long pausedNanos;
 
     /**
-     * @param pauseThreshold the clock stops when the loop has not ticked for this long
-     * @param onPause receives, on an event loop, the length of each stop that lasts more than half the threshold. Of
-     *     the clocks that share a tick, only the first reports stops
+     * @param pauseThreshold the clock pauses when the loop has not ticked for this long, or longer if all nodes on the
+     *     loop are idle
+     * @param onPause receives, on an event loop, the length of each pause that lasts more than half the threshold. Of
+     *     the clocks that share a tick, only the first reports pauses
      */
     public LoopClock(Duration pauseThreshold, Consumer<Duration> onPause) {
         this.tickNanos = pauseThreshold.toNanos() / 2;

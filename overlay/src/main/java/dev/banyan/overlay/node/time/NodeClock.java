@@ -9,6 +9,7 @@ public interface NodeClock extends LongSupplier {
     /** Starts detecting the periods in which the node cannot run. Call it once. */
     void start(ScheduledExecutorService timer, LinkService links);
 
+    /** Stops detecting pauses. The time keeps advancing. */
     void stop();
 
     /** The pauses that the clock has excluded since it started. */

@@ -122,7 +122,6 @@ public final class RunningClock implements NodeClock {
         }
     }
 
-    /** Stops detecting pauses. */
     @Override
     public void stop() {
         ticking = false;

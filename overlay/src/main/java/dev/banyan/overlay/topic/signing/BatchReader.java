@@ -60,10 +60,11 @@ public final class BatchReader {
     /** The remaining bytes of a message that is being dropped. */
     private long skipBytes;
 
-    /** The size of the last authentic batch; used to size the next buffer, so that it need not grow. */
+    /** The size of the last run of authentic messages; used to size the next buffer, so that it need not grow. */
     private int expectedBytes;
 
     private long number;
+    /** Whether the next message must begin a batch, and is rejected at once if it has no {@link SignatureHeader}. */
     private boolean atBatchStart = true;
     private boolean malformed;
 
@@ -84,7 +85,7 @@ public final class BatchReader {
         compact();
     }
 
-    /** The sequence number of the last whole message, as the sender numbers them. */
+    /** The number of the last message that was read or dropped, counted from the sender's unverified position. */
     public long number() {
         return number;
     }
@@ -94,7 +95,7 @@ public final class BatchReader {
         return held.size();
     }
 
-    /** No more bytes will follow, so the held messages are unsigned. */
+    /** Rejects the held messages as unsigned. Call when no more bytes will follow. */
     public void end() {
         rejectAll(UNSIGNED);
     }

@@ -47,7 +47,7 @@ public final class SigningDirectory {
     private static final String CERTIFICATES_KEY = "topic-certificates";
     private static final int VERSION = 1;
 
-    /** With more patterns than this, all topics are signed. */
+    /** With more patterns than this, all topics are signed. Also limits the result of {@link #restrictedOnlyBy}. */
     private static final int PATTERNS_MAX = 256;
 
     /** Per publisher; limited by the size of a record. */
@@ -62,7 +62,7 @@ public final class SigningDirectory {
     /** The maximum time for which a node's first message waits for the records. After that, the message is signed as a precaution. */
     private static final Duration RECORDS_WAIT = Duration.ofSeconds(1);
 
-    /** The longest random delay before declaring a withdrawn pattern, so that most nodes see another do it first. */
+    /** The longest random delay before declaring a pattern that another node withdrew, so that few nodes do so. */
     private static final Duration REDECLARE_JITTER = Duration.ofSeconds(2);
 
     private final String self;

@@ -31,7 +31,10 @@ public record TopicPermissions(TopicRules publishers, TopicRules stores, TopicRu
                 topic.positiveDuration("max-clock-skew", Duration.ofMinutes(10)));
     }
 
-    /** The sorted node names that the settings list, but that are not among {@code nodes}. Patterns are omitted, because they often stand for future nodes. */
+    /**
+     * The sorted node names that the settings list, but that are not among {@code nodes}. Names with a wildcard are
+     * omitted, because they often stand for future nodes.
+     */
     public List<String> unknownNames(Collection<String> nodes) {
         Set<String> present = nodes.stream().map(CertificateNames::normalized).collect(Collectors.toSet());
         return Stream.of(publishers, stores, purgers)

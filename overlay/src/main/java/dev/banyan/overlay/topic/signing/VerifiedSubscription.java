@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  */
 final class VerifiedSubscription implements SubscriberListener, IncomingStreams {
     /**
-     * @param earliestMicros a message that was published before this is a replay
+     * @param earliestMicros a message that was published before this is a replay; {@link Long#MIN_VALUE} if the
+     *     subscription asks for past messages
      * @param announced completes when the publishers know that they must sign
      * @param heldBytesMax the limit on the buffers, over all streams, of messages that wait for a signature
      * @param endedMax the number of ended streams that are remembered
@@ -375,7 +376,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         @Override
         public void accepted(List<AuthenticMessages> runs) {
             for (AuthenticMessages run : runs) {
-                // If the relay's unsigned count has reached firstWanted but the signed numbers have not, trust the
+                // If the relay's unverified count has reached firstWanted but the signed numbers have not, trust the
                 // signed numbers. Otherwise, a relay could hide messages.
                 if (lastPassed == 0 && run.last() < firstWanted && reader.number() >= firstWanted) {
                     firstWanted = run.first();
@@ -394,7 +395,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             }
             rejectionsCountedUpTo = 0;
             retries = 0;
-            // Messages that a relay has inserted raise its unsigned count, but must not be reported as lost.
+            // Messages that a relay has inserted raise its unverified count, but must not be reported as lost.
             accountedUpTo = Math.max(accountedUpTo, reader.number());
         }
 

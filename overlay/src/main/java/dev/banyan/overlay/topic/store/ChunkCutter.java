@@ -27,7 +27,7 @@ final class ChunkCutter {
         return bufferedBytes;
     }
 
-    /** Copies the bytes, and returns the messages that they complete, if any. */
+    /** Consumes the bytes, and returns the messages that they complete, or null. Throws if a length is invalid. */
     @Nullable
     Chunk add(ByteBuf bytes) {
         int total = bufferedBytes + bytes.readableBytes();

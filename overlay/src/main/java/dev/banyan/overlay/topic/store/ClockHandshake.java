@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Holds back the first writes of a store until it has exchanged clocks with the other stores of its topics. Stored messages are ordered by
- * timestamp, so a clock that is behind would put a new message before earlier ones, on every store.
+ * Holds back the first writes of a store until it has exchanged clocks with the other stores of its topics, or {@link
+ * #WAIT_MAX} has passed. Stored messages are ordered by stamp, so a clock that is behind would put a new message before
+ * earlier ones, on every store.
  */
 final class ClockHandshake {
 

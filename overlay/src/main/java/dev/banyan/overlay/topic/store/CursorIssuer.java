@@ -60,8 +60,8 @@ final class CursorIssuer {
     }
 
     /**
-     * Call when all stores have listed their streams. Returns false if the set of stores has changed, in which case
-     * resuming from the cursor might have skipped messages.
+     * Call at the end of each pass. Returns false if a cursor was resumed and the set of awaited stores has changed, in
+     * which case resuming might have skipped messages.
      */
     boolean finishPass() {
         uncovered.clear();

@@ -84,7 +84,7 @@ public final class DeliveryAttempts {
         disk.execute(() -> setAndSave(message, counts.getOrDefault(message, 0) - 1));
     }
 
-    /** Forgets a message, because it has been processed. */
+    /** Forgets a message, because it has been processed or moved to the dead-letter topic. */
     public void clear(PublisherId publisher, long number) {
         disk.execute(() -> setAndSave(new MessageId(publisher, number), 0));
     }

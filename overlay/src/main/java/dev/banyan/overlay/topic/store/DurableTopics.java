@@ -296,7 +296,7 @@ public final class DurableTopics implements PacketListener {
         return result;
     }
 
-    /** Returns the latest purges, newest first. */
+    /** Returns the latest purges, newest first. Also makes the stores apply any of these that they have missed. */
     public CompletionStage<List<PurgeResult>> purges() {
         return onLoop((storeService, results) -> {
             PurgeHistory.collect(storeService.context, results);

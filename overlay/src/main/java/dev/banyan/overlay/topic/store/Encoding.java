@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/** Serializes messages and files, and checks format versions. Readers of both ignore unknown fields. Thread-safe. */
+/** Serializes requests, responses and files, whose readers ignore unknown fields, and checks versions. Thread-safe. */
 final class Encoding {
     private Encoding() {}
 

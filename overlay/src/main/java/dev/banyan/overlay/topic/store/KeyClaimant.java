@@ -21,7 +21,7 @@ import java.util.concurrent.Future;
 final class KeyClaimant implements StoreContext.Activity {
     private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(2);
 
-    /** One pass over the stores. */
+    /** One attempt to obtain the claim, in which the stores are asked in turn. */
     private static final class Round {
         final Queue<KnownStore> unasked = new ArrayDeque<>();
 

@@ -44,7 +44,7 @@ record KnownStore(
         return offlineSinceMillis == 0;
     }
 
-    /** Whether it stores the same topics as the settings, but under other rules. Stores of other topics may differ. */
+    /** Whether it stores the same topics as the settings name, but under other retention rules. */
     boolean disagreesWith(DurableSettings settings) {
         return rules != settings.rulesDigest() && Set.copyOf(patterns).equals(Set.copyOf(settings.patterns()));
     }

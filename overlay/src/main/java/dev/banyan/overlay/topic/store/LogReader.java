@@ -64,6 +64,7 @@ final class LogReader {
     /** Whether every awaited store has answered all requests that led to {@link #afterStamp}. */
     private boolean allStoresAnswered;
 
+    /** The stamp that was last passed to {@link Owner#deliveredUpTo}. */
     private long allAnsweredUpToStamp;
     private boolean caughtUp;
     /** Whether the current round has reached the end of all logs. */

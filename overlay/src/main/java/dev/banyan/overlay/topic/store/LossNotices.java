@@ -60,7 +60,7 @@ final class LossNotices {
      * Reports or dismisses possible losses after a {@link StoreListing} pass has asked each online store for its changed streams.
      *
      * @param complete whether every awaited store has responded in this pass
-     * @param allListed whether the replay of stored messages has listed every awaited store
+     * @param allListed whether the replay is running, and every awaited store has finished its listing
      * @param unlisted the stores whose listing is still outstanding
      */
     void passEnded(boolean complete, boolean allListed, boolean replaying, List<KnownStore> unlisted) {
@@ -92,8 +92,8 @@ final class LossNotices {
     }
 
     /**
-     * Reports an interruption if a store is gone and no other has recorded the subscribed topics throughout, or if all
-     * stores had outages.
+     * Reports an interruption if a store is gone and no other has recorded the subscribed topics throughout, or, at the
+     * first call only, if all stores had outages.
      */
     private void reportLostStores(boolean replaying, boolean complete) {
         List<KnownStore> stores = context.catalog.storesOf(position.key);

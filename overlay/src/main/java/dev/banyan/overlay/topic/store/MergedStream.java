@@ -61,6 +61,7 @@ final class MergedStream {
 
     boolean hasStore;
     boolean storeOnline;
+    /** Whether live delivery of the stream has started, and has not ended. */
     boolean live;
     boolean publisherLost;
     GapReason gapReason = GapReason.RELEASED;

@@ -25,7 +25,9 @@ final class MessageDatabase implements AutoCloseable {
     /** The overhead of a chunk's rows and index entries, which counts against the size limit. */
     static final int ROW_BYTES = 256;
 
+    /** No further chunk or stream is added to a response once its content has reached this size. */
     private static final int RESPONSE_BYTES = 256 << 10;
+    /** A listing that asks for content includes the messages of streams up to this size. */
     private static final int INLINE_BYTES_MAX = 4 << 10;
     private static final int PAGE_STREAMS_MAX = 512;
     private static final int PAGE_MARKS_MAX = 1024;
@@ -120,7 +122,7 @@ final class MessageDatabase implements AutoCloseable {
         writer.write(updates, delayed, nowMillis);
     }
 
-    /** Adds a peer's marks in one transaction. Marks are copied first, so that every copied message has a stamp. */
+    /** Adds a peer's marks in one transaction. Call before copying their messages, so that each has a stamp. */
     void copyMarks(KnownStore peer, StoreMessage.LogPage page) throws SQLException {
         clock.observe(page.upTo());
         sql.transaction(() -> {

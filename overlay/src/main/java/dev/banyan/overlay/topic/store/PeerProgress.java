@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 record PeerProgress(long responsive, long all) {
     static final PeerProgress NONE = new PeerProgress(0, 0);
 
-    /** How long to wait at most for a peer's log entries before the order is taken as final without them. */
+    /** How long to wait at most for a peer's marks before the order is taken as final without them. */
     private static final long WAIT_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
     /** Returns the stamp up to which the order is taken as final. */

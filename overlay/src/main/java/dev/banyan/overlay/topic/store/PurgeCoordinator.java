@@ -62,7 +62,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 .toList();
     }
 
-    /** The stores to ask: all reachable stores or, for a restricted topic, only the stores of that topic. */
+    /** The reachable stores to ask: all or, if {@code banyan.topic.stores} applies to the key, only its stores. */
     private List<KnownStore> participants() {
         List<KnownStore> stores = reachableStores(context);
         return context.host.permissions().stores().restricts(key)

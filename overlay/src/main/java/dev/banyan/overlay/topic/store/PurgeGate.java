@@ -122,8 +122,9 @@ final class PurgeGate {
     }
 
     /**
-     * For a restricted key, refuses a stamp later than the request time plus the allowed clock skew. The author obtains
-     * the stamp from the stores, and a malicious store could inflate it so that the purge deletes later messages.
+     * If the key's purgers or stores are restricted, refuses a stamp later than the request time plus the allowed clock
+     * skew. The author obtains the stamp from the stores, and a malicious store could inflate it so that the purge
+     * deletes later messages.
      */
     private Optional<String> stampRefusal(Purge purge) {
         boolean isRestricted = host.permissions().purgers().restricts(purge.key())

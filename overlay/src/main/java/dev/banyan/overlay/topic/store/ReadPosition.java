@@ -29,7 +29,7 @@ final class ReadPosition {
     private static final String UNVERIFIED_SUFFIX = "/unverified";
 
     /**
-     * The progress of listing one store.
+     * The progress of listing one store. Unrelated to the application's {@link ReplayCursor}.
      *
      * @param forgotten the {@link StoreMessage.Page#forgottenRevision} that has been accounted for
      * @param epoch the {@link StoreMessage.Page#epoch} at the last {@link ReadPosition#confirmEpochs}; null before that
@@ -87,7 +87,7 @@ final class ReadPosition {
     private final Map<PublisherId, Long> starts;
 
     private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
-    /** The latest epochs of the stores that have a cursor. */
+    /** The latest epochs of the stores that have a {@link StoreCursor}. */
     private final Map<Long, StoreEpoch> epochs = new HashMap<>();
 
     private final Map<PublisherId, Bookmark> bookmarks = new LinkedHashMap<>();

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * A point in the order in which the stores have recorded messages. An application can resume from it on any node.
  *
  * @param stamp all messages up to this stamp are delivered or unwanted
- * @param stores a digest of the stores that were asked; any other store may hold further messages from before the stamp
+ * @param stores a digest of the awaited stores; any other store may hold further messages from before the stamp
  * @param sinceMicros the start time that the application has requested, or {@link StoreMessage#ANY_TIME}
  */
 record ReplayCursor(long stamp, int stores, long sinceMicros) {

@@ -48,7 +48,7 @@ final class ResponseSignatures {
         return new Challenge(nonce, StoreCalls.Envelope.encodeNested(request));
     }
 
-    /** Signs a response if the request asks for that. */
+    /** Signs a response if the request is a challenge and this node can sign; otherwise returns it unchanged. */
     StoreMessage sign(@Nullable StoreMessage request, StoreMessage response) {
         if (!(request instanceof Challenge challenge
                 && challenge.isValid()
@@ -93,7 +93,10 @@ final class ResponseSignatures {
         return verdict == MessageSignatures.Verdict.VALID ? Optional.empty() : Optional.of(verdict.reason());
     }
 
-    /** Unwraps a response that has no {@link #rejection}, and advances this store's clock to the signed time. */
+    /**
+     * Unwraps a response that has no {@link #rejection}, and advances this store's clock to the signed time. Returns a
+     * failure if the signed ID or patterns are not the announced ones, and null if the content is malformed.
+     */
     @Nullable
     StoreMessage unwrap(KnownStore store, SignedResponse signed) {
         if (clock != null) {

@@ -32,7 +32,7 @@ final class RoutedRequests {
     /** If no read completes for this long, queued callers get no PENDING, so they time out and try another store. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
-    /** A caller that has not repeated its request for this long has given up. */
+    /** A queued read is dropped if its caller has not repeated it for this long. */
     private static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(10);
 
     private static final class Request {

@@ -37,7 +37,7 @@ final class SegmentAssembler {
         this.bytesMax = bytesMax;
     }
 
-    /** Returns the message if this segment completes it, else null. After a lost segment, tells the sender to stop. */
+    /** Returns the message if this segment completes it, else null. A burst with a lost segment gets a CANCEL. */
     byte @Nullable [] add(Destination.Path from, Segment segment) {
         Key key = new Key(from, segment.call());
         Partial previous = remove(key);

@@ -99,7 +99,7 @@ final class SegmentSender {
         return messagesByCallId.containsKey(callId);
     }
 
-    /** The number of messages that are queued or in flight for a destination. */
+    /** The number of messages queued or in flight for a destination. Single-segment messages never count. */
     int backlog(Destination to) {
         ArrayDeque<Message> queue = queues.get(to);
         return queue == null ? 0 : queue.size();
@@ -153,6 +153,7 @@ final class SegmentSender {
         }
     }
 
+    /** Releases a call's message, whether or not it is fully sent, and lets the destination's next one start. */
     void cancel(long callId) {
         Message message = messagesByCallId.remove(callId);
         ArrayDeque<Message> queue = message == null ? null : queues.get(message.to);

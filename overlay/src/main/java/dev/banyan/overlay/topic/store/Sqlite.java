@@ -165,7 +165,7 @@ final class Sqlite implements AutoCloseable {
         return query(sql, reader, arguments).stream().findFirst();
     }
 
-    /** Returns the first column of the first row; 0 if there is no row. */
+    /** Returns the first column of the first row; 0 if there is no row or the value is NULL. */
     long queryLong(String sql, Object... arguments) throws SQLException {
         List<Long> values = query(sql, row -> row.getLong(1), arguments);
         return values.isEmpty() ? 0 : values.getFirst();

@@ -31,7 +31,7 @@ final class StoreCalls implements StoreClient {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCalls.class);
     private static final TopicCodec<Envelope> CODEC = TopicCodec.cbor(Envelope.class);
 
-    /** A call fails when its store has been silent for this long. */
+    /** A call to another node fails when the store has been silent for this long. Local calls have no timeout. */
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Packets are lost when the tree changes, so a request is resent after this long without a reply. */
@@ -137,8 +137,9 @@ final class StoreCalls implements StoreClient {
     }
 
     /**
-     * Whether a request can have a large response. At most {@link #READS_MAX} such requests are outstanding per store,
-     * so a store must not delay its response to wait for an event, which would block the queued requests.
+     * Whether a request is treated as a read, that is, as one whose response may be large; this includes ApplyPurges.
+     * At most {@link #READS_MAX} reads are outstanding per store, so a long poll must not be one: it would block the
+     * queued reads.
      */
     static boolean isRead(StoreMessage request) {
         StoreMessage plain = unwrap(request);

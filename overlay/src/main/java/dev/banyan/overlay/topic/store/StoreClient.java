@@ -5,6 +5,6 @@ import java.util.function.Consumer;
 /** Sends requests to stores. */
 @FunctionalInterface
 interface StoreClient {
-    /** Sends a request. {@code response} is called once, later, on the loop; with {@link StoreMessage.Failed} if the store does not respond. */
+    /** Calls back once, later, on the loop, with the response, or {@link StoreMessage.Failed} if none arrives. */
     void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response);
 }

@@ -58,9 +58,9 @@ final class StoreClock {
 
     /**
      * Returns the clock of a node's store. Any member can claim a time, and a store whose clock is ahead of the others'
-     * can reorder messages and widen a purge. A store of restricted topics therefore accepts claims only up to {@link
-     * #UNSIGNED_LEAD} beyond its {@link #trustedTime}. If it also has unrestricted topics, the limit is the permitted
-     * clock skew, to keep in step with unlisted stores.
+     * can reorder messages and widen a purge. A store of topics with listed stores therefore accepts claims only up to
+     * {@link #UNSIGNED_LEAD} beyond its {@link #trustedTime}. If it also has topics that any node may store, the limit
+     * is the permitted clock skew, to keep in step with unlisted stores.
      */
     static StoreClock of(StoreHost host) {
         TopicRules stores = host.permissions().stores();

@@ -18,7 +18,7 @@ final class StoreContext {
     /** The time that a node is given to learn of all stores after it has joined. */
     private static final Duration DISCOVERY_TIME = Duration.ofSeconds(2);
 
-    /** How long a replay of stored messages waits for a store that is failing or has not been seen online yet. */
+    /** How long a failing store still counts as responsive, and reads wait for a store not yet seen online. */
     static final Duration REPLAY_WAIT_MAX = Duration.ofSeconds(10);
 
     /** A task in progress, which receives ticks until it is removed. */
@@ -67,7 +67,7 @@ final class StoreContext {
 
     /**
      * Whether an awaited store appears offline, possibly only because this node has just made contact with its group.
-     * False once the caller has waited for {@link #REPLAY_WAIT_MAX}.
+     * False once the caller has waited, or this node has had contact, for {@link #REPLAY_WAIT_MAX}.
      */
     boolean mayHaveUndiscoveredStores(String key, long sinceNanos) {
         return !host.hasElapsed(REPLAY_WAIT_MAX, sinceNanos)
@@ -80,7 +80,7 @@ final class StoreContext {
         return store.online() && !failureTracker.hasFailedFor(store, REPLAY_WAIT_MAX);
     }
 
-    /** As {@link StoreCatalog#isAwaited}, but a store that keeps failing counts as offline. */
+    /** As {@link StoreCatalog#isAwaited}, but also false once the store has been failing for {@code store-wait}. */
     boolean isAwaited(KnownStore store) {
         return catalog.isAwaited(store)
                 && !failureTracker.hasFailedFor(store, host.settings().storeWait());

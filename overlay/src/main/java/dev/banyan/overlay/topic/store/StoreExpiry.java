@@ -16,7 +16,7 @@ final class StoreExpiry {
     /** The maximum number of tombstones: rows of streams without messages, kept so that subscribers learn exactly what they missed. */
     static final int TOMBSTONES_MAX = 100_000;
 
-    /** A transaction ends after deleting this many bytes, or {@link #TRANSACTION_ROWS_MAX} chunks. */
+    /** In one transaction, each kind of deletion stops at this many bytes or {@link #TRANSACTION_ROWS_MAX} chunks. */
     private static final int TRANSACTION_BYTES = 1 << 20;
 
     private static final int TRANSACTION_ROWS_MAX = 512;
@@ -101,7 +101,7 @@ final class StoreExpiry {
         return counters.get("bytes") < before;
     }
 
-    /** Runs a step until it has deleted this many bytes or finds nothing. Returns whether it may have more to delete. */
+    /** Repeats a step until this many bytes are deleted, counting at least 2 KiB per run. False if nothing is left. */
     private static boolean repeatUpTo(Step step, long bytes) throws SQLException {
         for (long left = bytes; left > 0; ) {
             long deleted = step.run();

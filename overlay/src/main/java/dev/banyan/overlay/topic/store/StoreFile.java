@@ -118,7 +118,7 @@ final class StoreFile {
         tryOpen(false);
     }
 
-    /** If due, retries {@link #open} or replaces a damaged file. Returns whether the database has become usable. */
+    /** If due, deletes the damaged copy, and reopens or replaces the file. Returns whether it has become usable. */
     boolean recover() {
         expireDamagedCopy();
         boolean due = damaged

@@ -36,7 +36,7 @@ final class StoreHealth {
         writeFailure = "";
     }
 
-    /** Clears any other failure. Called after each successful deletion of expired messages. */
+    /** Clears any other failure. Called after each successful round of the store's periodic maintenance. */
     synchronized void expirySucceeded() {
         otherFailure = "";
     }

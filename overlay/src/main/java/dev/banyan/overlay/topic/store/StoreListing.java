@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Polls the stores for the streams that have changed, on behalf of one subscription. A pass fetches all pages from each
- * online store. Passes slow down and finally stop, unless live delivery may have missed a stream.
+ * Polls the stores for the streams that have changed, on behalf of one position. A pass fetches all pages from each
+ * online store. The pause between passes grows, and passes finally stop, until the owner requests another.
  */
 final class StoreListing {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(16));
@@ -92,7 +92,7 @@ final class StoreListing {
         cancelled = true;
     }
 
-    /** Returns the stores whose last page has not been received yet. */
+    /** Returns the stores whose last page has not been received since the start or the last {@link #invalidate}. */
     List<KnownStore> pendingStores() {
         return context.catalog.storesOf(position.key).stream()
                 .filter(store -> listedStoreIds.getOrDefault(store.node(), 0L) != store.id())

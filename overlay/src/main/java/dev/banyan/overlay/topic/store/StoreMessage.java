@@ -46,7 +46,7 @@ sealed interface StoreMessage {
     /** The start time that excludes no message. */
     long ANY_TIME = Long.MIN_VALUE;
 
-    /** The maximum number of items in one request. */
+    /** The maximum number of items in a request. A store ignores further reads or streams, and rejects more purges. */
     int BATCH_MAX = 512;
 
     /** Whether this is a request whose response can contain messages. */
@@ -82,7 +82,7 @@ sealed interface StoreMessage {
     }
 
     /**
-     * Lists the streams that have changed after a revision. Within a page, they are in the order of their last messages.
+     * Lists the streams that have changed after a revision. A page is sorted by their last messages' stamps.
      *
      * @param keys topic names, or patterns encoded by {@link TopicFilter#key}
      * @param sinceMicros omits streams whose messages are all older, except those of the publishers in {@code always}
@@ -333,7 +333,7 @@ sealed interface StoreMessage {
     /**
      * Answers {@link ListPurges}.
      *
-     * @param sequence where the next page starts
+     * @param sequence the highest sequence number in the page, after which later purges can be requested
      */
     record Purges(List<Purge> purges, long sequence, boolean more, long clock) implements StoreMessage {
         @Override
@@ -402,7 +402,7 @@ sealed interface StoreMessage {
             PUBLISHED,
             /** The store may not yet know of an earlier claim or message. */
             STARTING,
-            /** The store cannot write. */
+            /** The store cannot write, or holds too many claims. */
             FAILING
         }
 

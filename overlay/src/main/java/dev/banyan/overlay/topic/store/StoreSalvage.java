@@ -35,7 +35,7 @@ final class StoreSalvage implements AutoCloseable {
         this.sql = Sqlite.openDamaged(file);
     }
 
-    /** Returns the next chunks; an empty list at the end. */
+    /** Returns the next chunks, and after the last ones the {@link #deferredStreamEnds}; then an empty list. */
     List<StoreUpdate> nextBatch() {
         List<StoreUpdate> batch = new ArrayList<>();
         long bytes = 0;

@@ -68,7 +68,8 @@ final class StoreSchema {
 
     /**
      * Version 3 also adds what {@link StoreExpiry} and {@link StorePurges} need. {@code head} is the number of a stream's first stored message, {@code oldest}
-     * the time at which it was stored, and {@code head_stamp} its stamp. The messages up to {@code purged} and {@code trimmed} are never stored again.
+     * the time at which it was stored, and {@code head_stamp} its stamp. The messages up to {@code purged} and up to
+     * {@code trimmed} (the last surplus one) are never stored again.
      */
     private static final String ADD_RETENTION = """
     DROP INDEX ages;

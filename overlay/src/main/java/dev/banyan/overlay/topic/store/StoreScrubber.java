@@ -26,7 +26,7 @@ final class StoreScrubber {
     private long deletionsAtPass = -1;
     private long passStartMillis;
 
-    /** The number of purges whose data the current pass erases; see {@link #UNSCRUBBED}. */
+    /** The value of {@link #UNSCRUBBED} when the current pass began; 0 if the pass completes no purge. */
     private long passPurges;
 
     /** The page at which the current pass continues; 0 if there is no pass. */

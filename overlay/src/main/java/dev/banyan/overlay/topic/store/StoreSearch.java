@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /** Asks one store after the other for the next messages of a stream. */
 final class StoreSearch {
-    /** Whether messages that were not found can still appear. If several apply, the last listed wins. */
+    /** Whether messages that were not found can still appear. The last that applies wins, but removed ones are GONE. */
     enum Outlook {
         /** No awaited store can supply the messages any more. */
         GONE,

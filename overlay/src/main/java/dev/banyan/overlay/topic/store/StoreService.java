@@ -233,6 +233,7 @@ final class StoreService {
         }
     }
 
+    /** Call only on the loop. */
     void scheduleTick() {
         if (!isTickScheduled) {
             isTickScheduled = true;

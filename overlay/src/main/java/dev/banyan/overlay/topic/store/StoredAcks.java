@@ -87,8 +87,9 @@ public final class StoredAcks implements StoreContext.Activity {
     }
 
     /**
-     * Completes {@code copies} with the number of stores that have synced a range of messages, once there are enough such
-     * stores. Any thread; call in ascending order of {@code to}.
+     * Completes {@code copies} with the number of stores that have synced a range of messages, once there are enough
+     * such stores. Fails it after the timeout, or once too few stores can sync them. Any thread; call in ascending
+     * order of {@code to}.
      */
     public void await(long from, long to, CompletableFuture<Integer> copies) {
         await(from, to, context.host.nanos(), copies);
@@ -184,7 +185,7 @@ public final class StoredAcks implements StoreContext.Activity {
         replicas.forEach(this::requestConfirmation);
     }
 
-    /** Whether each store has the messages, has a clock that has reached their stamp, or is no longer waited for. */
+    /** Whether each fenced store has the messages, has a clock that has reached their stamp, or is not waited for. */
     private boolean hasPassedFence(DecidedRange messages) {
         // Requesting the newest stamp lets all waiting ranges share one request.
         long newest = Math.max(messages.stamp(), decided.getLast().stamp());

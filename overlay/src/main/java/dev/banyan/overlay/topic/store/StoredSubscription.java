@@ -112,7 +112,7 @@ public final class StoredSubscription implements IncomingStreams {
         }
     }
 
-    /** Returns whether opening may proceed. Closes the subscription if its dead letters would be lost, or delivered to it again. */
+    /** Whether opening may proceed now. Closes the subscription if dead letters would be lost or would return to it. */
     private boolean checkDeadLetterTopic() {
         String topic = request.options()
                 .deliveryLimit()
@@ -145,8 +145,8 @@ public final class StoredSubscription implements IncomingStreams {
     }
 
     /**
-     * Completes when the subscription ends, unless it ends without a failure after {@link #drain} has drained its live
-     * feed. Dependent stages must not block.
+     * Completes when the subscription fails, or ends before {@link #drain} has drained its live feed. After any other
+     * end, it never completes. Dependent stages must not block.
      */
     public CompletionStage<Void> aborted() {
         return aborted;
@@ -276,7 +276,7 @@ public final class StoredSubscription implements IncomingStreams {
         });
     }
 
-    /** Records that a delivery, and the earlier ones of its publisher, have been processed. Any thread. */
+    /** With a durable name, marks a delivery and its publisher's earlier ones as processed. Any thread. */
     public void acknowledge(Delivery<?> delivery) {
         if (delivery.marksInterruption()) {
             updatePosition(_ -> Optional.ofNullable(merger).ifPresent(StreamMerger::noticeAcknowledged));

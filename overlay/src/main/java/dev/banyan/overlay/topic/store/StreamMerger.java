@@ -27,7 +27,10 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
-    /** If more streams than this wait for a turn, new live streams are ignored until a listing finds them, and the listing pauses. */
+    /**
+     * With a durable name, new live streams that have a store are left to a listing while more streams than this wait
+     * for a turn. The listing pauses while this many streams are stalled or in {@link #behindListing}.
+     */
     private static final int BACKLOG_MAX = 4096;
 
     /** Once this many turns are queued, a live chunk gets no turn on arrival, and waits as it does in a backlog. */
@@ -314,8 +317,9 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     }
 
     /**
-     * Reports an interruption only if the stores do not list the messages in time. With a durable name, no claim is
-     * recorded, because {@link LossNotices} defers the report itself.
+     * Records the claimed end, so that an interruption is reported only if the stores do not list it in time. Calls
+     * {@link #interrupted} at once if it cannot wait, or with a durable name, where {@link LossNotices} defers the
+     * report.
      */
     @Override
     public void mayHaveMissed(StreamKey key, long last) {
@@ -465,8 +469,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     }
 
     /**
-     * Returns the number before the requested start. If an open stream has not reached that number, returns 0, so that
-     * the stream is delivered from its beginning, as in live delivery.
+     * Returns the number before the requested start in a replay's first pass, else 0. Also returns 0 if an open stream
+     * has not reached that number, so that it is delivered from its beginning, as in live delivery.
      */
     private long lastUnwanted(StreamSummary summary) {
         long lastBeforeStart = firstPass && !start.isLatest() ? Math.max(0, start.number() - 1) : 0;

@@ -381,7 +381,7 @@ final class TopicStore {
         }
     }
 
-    /** If {@code due}, retries failed writes and expires old data, repeating while work remains. */
+    /** If {@code due}, retries failed writes, answers overdue confirms and expires data; repeats while work remains. */
     private void maintain(boolean due) {
         maintaining = due;
         maintainedNanos = host.nanos();

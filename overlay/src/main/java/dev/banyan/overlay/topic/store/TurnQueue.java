@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 
 /**
  * The delivery queue of one subscription. Each entry, a turn, is a range of one stream's messages. Turns are delivered in FIFO order, from
- * the stream's buffer if possible, and otherwise from the stores, with one request outstanding at a time. A stream that needs an offline
- * store is stalled: it loses its place, so that it does not delay the others.
+ * the stream's buffer if possible, and otherwise from the stores, with one request outstanding at a time. A stream
+ * whose next messages are on an offline store, or still on their way to the stores, is stalled: it loses its place, so
+ * that it does not delay the others.
  */
 final class TurnQueue {
 
@@ -136,7 +137,7 @@ final class TurnQueue {
         return stalled;
     }
 
-    /** Resumes after a failure, and queues a new attempt for each stalled stream. */
+    /** Resumes after a failure, and queues a new attempt for each stalled stream once all earlier ones have ended. */
     void retry() {
         pausedAfterFailure = false;
         if (retryTurns == 0) {
@@ -311,7 +312,7 @@ final class TurnQueue {
         cancelled = true;
     }
 
-    /** Delivers all buffered messages that follow without a hole, ignoring the listener's byte limit. */
+    /** Delivers each turn's messages that are in memory and follow without a hole, ignoring the granted bytes. */
     void flush() {
         for (Turn turn : turns) {
             boolean sending = true;

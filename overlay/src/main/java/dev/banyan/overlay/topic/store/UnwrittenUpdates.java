@@ -18,7 +18,7 @@ final class UnwrittenUpdates {
 
     /**
      * Records that a stream's messages up to {@code last} had arrived at {@code stamp}. If a purge has a later stamp,
-     * it deletes these messages even if they are written only after the purge.
+     * it deletes these messages even if they are written only after the purge. Also holds a salvaged mark.
      */
     record Arrival(StreamKey stream, long last, long stamp) {}
 

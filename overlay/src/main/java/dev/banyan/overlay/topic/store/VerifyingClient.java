@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the other stores.
  */
 final class VerifyingClient implements StoreClient {
-    /** The number of messages that are read beyond a range in search of the signature of its last messages. */
+    /** The number of further messages that each extra read requests, in search of a signature for those received. */
     private static final int READ_AHEAD = 1024;
 
     private final StoreHost host;
@@ -158,7 +158,7 @@ final class VerifyingClient implements StoreClient {
             firstResponse = firstResponse == null ? content : firstResponse;
             for (Chunk chunk : content.chunks()) {
                 if (chunk.first() > lastReceived) {
-                    // A restart would drop the held messages, although their signature may still come after a gap.
+                    // Restarting the reader would drop its held messages, whose signature may still follow a gap.
                     if (reader.heldCount() == 0) {
                         reader.restartAfter(chunk.first() - 1);
                     }

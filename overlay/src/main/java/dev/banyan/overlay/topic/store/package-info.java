@@ -7,8 +7,8 @@
  * <h2>Glossary</h2>
  * <dl>
  *   <dt>Store <dd>A node that writes topics to {@code messages.db}. It is <em>listed</em> if {@code
- *       banyan.topic.stores} names it, <em>responsive</em> if it is online and not failing, and <em>awaited</em> until
- *       it has been offline or failing for {@code banyan.topic.store-wait}.
+ *       banyan.topic.stores} names it, <em>responsive</em> if it is online and has not kept failing for 10 s, and
+ *       <em>awaited</em> until it has been offline or failing for {@code banyan.topic.store-wait}.
  *   <dt>Key <dd>A topic name, or a pattern encoded by {@code TopicFilter.key}. Idempotency keys are unrelated.
  *   <dt>Restricted topic <dd>A topic whose publishers or stores must be named in the configuration and must sign.
  *   <dt>Chunk <dd>Consecutive whole messages of one stream.
@@ -17,6 +17,7 @@
  *       Classes that manage the database file also call SQLite's write-ahead log "the log".
  *   <dt>Revision, listing, pass <dd>A revision is the stamp of a store's last change to a stream. A listing returns the
  *       streams that changed after a revision, in pages. A pass fetches all pages from each online store.
+ *       In subscriptions, <em>listed</em> describes the stores, streams and messages that a listing has covered.
  *   <dt>Position, bookmark <dd>A position is the progress of a subscription, with a bookmark per unfinished stream. A
  *       <em>durable name</em> saves it on disk.
  *   <dt>Cursor <dd>A point in the stored order that the application keeps, and from which it can resume on any node.

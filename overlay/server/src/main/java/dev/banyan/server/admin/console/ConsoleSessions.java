@@ -46,7 +46,7 @@ public final class ConsoleSessions {
         }
     }
 
-    /** A session that has just begun; {@code proof} holds the credentials that its requests must present. */
+    /** A session that has just begun, with the credentials that its requests must present. */
     public record NewSession(Credentials proof, Scope scope) {}
 
     public ConsoleSessions() {

@@ -98,7 +98,7 @@ final class ArchiveFiles {
         return files;
     }
 
-    /** Returns an archive or image layer, decompressed if it is gzipped, and limited to {@link #bytesMax}. */
+    /** Returns an archive or layer, gunzipped if needed and limited to {@link #bytesMax}. Rejects other compression. */
     LimitedInput uncompressed(InputStream source) throws IOException {
         InputStream in = new BufferedInputStream(source, READ_BUFFER_BYTES);
         String compression = compression(in);

@@ -86,7 +86,7 @@ final class DockerArchive {
         return new VerifiedImage(stored, blobs, Set.of());
     }
 
-    /** Verifies a layer against the image's configuration, and returns the layer's media type. */
+    /** Verifies a layer against its diff ID (a zstd layer only against its file name), and returns its media type. */
     private String verifyLayer(String name, ArchiveFiles.Stored layer, String diffId) throws IOException {
         if (layer.digest().equals(diffId)) {
             return LAYER_MEDIA_TYPE;

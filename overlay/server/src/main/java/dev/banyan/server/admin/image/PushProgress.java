@@ -28,7 +28,10 @@ public final class PushProgress {
         next.forEach((name, member) -> members.put(name, withTimeouts(nowNanos, member)));
     }
 
-    /** Applies {@link #STALL_TIMEOUT}: a stalled member has failed if it ever responded; otherwise it is offline, and catches up later. */
+    /**
+     * Applies {@link #STALL_TIMEOUT}: a stalled member has failed if it ever responded; otherwise it is offline, and
+     * catches up later. A member that stops responding after it has reached a final state keeps that state.
+     */
     private PushReport.Member withTimeouts(long nowNanos, PushReport.Member member) {
         String name = member.name();
         boolean isAbsent = hasState(member, "SILENT", "OFFLINE");
@@ -79,7 +82,7 @@ public final class PushProgress {
         return count("READY", "FAILED", "REFUSED", "OFFLINE") == members.size();
     }
 
-    /** Returns why the push has not succeeded so far; empty if it has succeeded. */
+    /** Returns why the push has failed; empty if it has succeeded. Before {@link #hasEnded}, reports a timeout. */
     public Optional<String> failure(int maxFailures) {
         long failed = count("FAILED", "REFUSED");
         if (!hasEnded()) {

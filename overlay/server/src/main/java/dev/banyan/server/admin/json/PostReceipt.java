@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param published the number of messages
  * @param number the sequence number of the last message
  * @param ack SENT, ALL or STORED
- * @param members with ALL, the number of subscribing members that received a message; the minimum over the messages
+ * @param members the lowest {@link PublishReport.OfMessage#members} among the messages
  * @param departed members that may lack messages, because they left, were evicted or were demoted
  * @param rootChanged whether the tree's root may have changed, so that {@code departed} may be incomplete
  * @param copies with STORED, the minimum number of nodes that have stored the messages

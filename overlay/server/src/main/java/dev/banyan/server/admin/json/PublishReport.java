@@ -22,7 +22,7 @@ public record PublishReport(
      * The acknowledgement of one message.
      *
      * @param number the message's sequence number, starting at 1
-     * @param ack ALL or STORED
+     * @param ack SENT, ALL or STORED
      * @param members the number of subscribing members that received the message; with STORED, the number of stored
      *     copies
      * @param departed members that may lack it, because they left, were evicted or were demoted

@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a push of container images to the members.
  *
- * @param expired the images that the push has caused to expire
+ * @param expired the images that the push has caused to expire; empty in the response to a status request
  * @param members the target members; empty in the response to an upload
- * @param savings the bytes that the READY members did not have to download; null while any member is downloading
+ * @param savings the bytes that the READY members did not have to download; null in the response to an upload, while
+ *     any member is downloading, and if collecting the figures fails or is slow
  */
 public record PushReport(
         List<ImageLine> images,

@@ -31,7 +31,7 @@ public record ReleasesReport(List<Version> versions, List<String> silent, List<S
      * @param bytes total size of its files
      * @param names number of files, directories and links
      * @param owners whether file owners were preserved
-     * @param since when it was committed or, for a previous version, replaced; ISO 8601 in UTC
+     * @param since when it arrived or, for a previous version, was replaced; ISO 8601 in UTC
      */
     public record Version(
             String member,

@@ -40,8 +40,8 @@ record BlobRequests(StagingArea staging) {
     }
 
     /**
-     * Starts an upload, receives a whole blob, or mounts (reuses) a blob. A mount searches all of the caller's
-     * repositories, and ignores the query parameter {@code from}.
+     * Starts an upload, receives a whole blob, or mounts (reuses) a blob. A mount searches all repositories to which
+     * the caller may push, and ignores the query parameter {@code from}.
      */
     void startUpload(RegistryCall call) throws IOException {
         String algorithm =

@@ -29,8 +29,8 @@ record DeliveryWaiter(ImageCommands commands) {
     private static final int NAMES_MAX = 5;
 
     /**
-     * Waits until the images can be pulled here and on all running recipients. It is no failure if a later push moves
-     * their tag meanwhile.
+     * Waits a few seconds at most until all members know of the push, and then until those that run Banyan 0.3.0 have
+     * stored the images. It is no failure if a later push moves their tag meanwhile.
      */
     void awaitPullable(List<PushedImage> pushed) throws NoSpaceException, InterruptedException {
         List<String> oldReleaseMembers = await(commands.awaitPushesKnown());

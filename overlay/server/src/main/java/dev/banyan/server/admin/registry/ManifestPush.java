@@ -28,7 +28,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/** Turns an uploaded manifest into a pushed image, and responds when the target members can serve it. Blocking; thread-safe. */
+/** Pushes the image of an uploaded manifest, and waits for the members to learn of it. Blocking; thread-safe. */
 record ManifestPush(
         ImageCommands commands,
         StagingArea staging,

@@ -178,7 +178,7 @@ final class PekkoExchange implements Exchange {
     void finish() {
         IOException incomplete = new IOException("the response is incomplete");
         if (response.completeExceptionally(incomplete)) {
-            // No response was sent, so end the request body here. Otherwise Pekko does so on closing the connection.
+            // No response was sent, so end the request body here. After a response, Pekko ends it with the connection.
             requestBody.close();
         }
         if (responseQueue != null && remainingBytes == 0) {

@@ -24,7 +24,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The OCI registry on the remote admin port, to which clients push images. Lives as long as the node. Thread-safe. */
+/** The OCI registry on the remote port, to which clients push images. Lives as long as the node. Thread-safe. */
 public final class PushRegistry implements AutoCloseable {
     /** A request ends if its client sends nothing for this long. */
     static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);

@@ -25,8 +25,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The registry's temporary storage for unfinished uploads, and for uploaded blobs that wait for their manifest. Each belongs to one
- * access grant and repository, and none survives a restart. Blocking; thread-safe.
+ * The registry's temporary storage for unfinished uploads, and for staged blobs: complete ones that wait for their
+ * manifest. Each belongs to one access grant and repository, and none survives a restart. Blocking; thread-safe.
  */
 final class StagingArea {
     /** How long a blob is kept after its last request. Any unfinished push by its owner extends this time. */
@@ -38,7 +38,7 @@ final class StagingArea {
     /** The limit on unfinished uploads per grant. Some clients start all layers at once, and an image can have 127 layers. */
     static final int UPLOADS_MAX = 256;
 
-    /** The limit on waiting blobs per grant. It exceeds the number of blobs that the largest manifest can list. */
+    /** The limit on staged blobs per grant. It exceeds the number of blobs that the largest manifest can list. */
     static final int BLOBS_MAX = 50_000;
 
     record Owner(String grant, String repository) {}
@@ -74,6 +74,7 @@ final class StagingArea {
         return directory.resolve(UUID.randomUUID().toString());
     }
 
+    /** At {@link #UPLOADS_MAX}, cancels the grant's longest idle upload, or throws if none is idle long enough. */
     synchronized BlobUpload startUpload(Owner owner) throws IOException {
         requireRoomForBlob(owner);
         List<BlobUpload> uploadsOfGrant = uploads.values().stream()
@@ -131,7 +132,7 @@ final class StagingArea {
         }
     }
 
-    /** Turns an upload into a waiting blob, or cancels it if it does not have this digest. */
+    /** Turns an upload into a staged blob. If it does not have this digest, cancels it and throws. */
     synchronized void complete(BlobUpload upload, String digest) {
         String actual = upload.complete();
         if (!actual.equals(digest)) {
@@ -182,7 +183,7 @@ final class StagingArea {
         }
     }
 
-    /** Returns a staged blob, and restarts its {@link #BLOB_TIMEOUT}, even if it has been released. */
+    /** Returns a staged blob, restarts its {@link #BLOB_TIMEOUT}, and undoes any {@link #releaseBlobs} for it. */
     synchronized Optional<Path> find(Owner owner, String digest) {
         Key key = new Key(owner, digest);
         return Optional.ofNullable(blobs.get(key)).map(blob -> putWithNewExpiry(key, blob.file(), false));
@@ -204,7 +205,7 @@ final class StagingArea {
                 find(owner, digest).ifPresent(file -> putWithNewExpiry(new Key(owner, digest), file, true)));
     }
 
-    /** Deletes a waiting blob, and returns whether there was one. */
+    /** Deletes a staged blob, and returns whether there was one. */
     synchronized boolean remove(Owner owner, String digest) {
         Optional<Blob> removed = Optional.ofNullable(blobs.remove(new Key(owner, digest)));
         removed.ifPresent(blob -> RecursiveDelete.deleteOrWarn(blob.file()));

@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
  *   <li>An empty {@code Optional} is an absent field. A new field must be an {@code Optional} that is set only
  *       when the request needs it, because earlier releases reject unknown fields.
  *   <li>A {@code boolean} or {@code List} is always written, and is false or empty if the field is absent.
- *   <li>A nested record is a group of fields in the same JSON object.
+ *   <li>A nested record is a group of fields in the same JSON object. A record in a list is an object of its own.
  *   <li>Any other component is a required field.
  * </ul>
  */

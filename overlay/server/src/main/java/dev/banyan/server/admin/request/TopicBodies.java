@@ -48,12 +48,12 @@ public final class TopicBodies {
         }
     }
 
-    /** The body of {@code POST /v1/topics/TOPIC/ack}: acknowledges up to {@code ack}; {@code end} ends the session. */
+    /** The body of {@code POST /v1/topics/TOPIC/ack}: acknowledges up to {@code ack}; {@code end} unsubscribes. */
     @RequestBody(
             usage =
                     "send {\"ack\": \"...\"} with the value of the last line that was processed; optional field: \"end\": true")
     public record AckRequest(Optional<String> ack, boolean end) {
-        /** Returns the {@code ack} value, which only a request to end the subscription may lack. */
+        /** Returns the {@code ack} value, which only a request with {@code end} may lack. */
         public Optional<String> checkedAck() {
             if (ack.isEmpty() && !end) {
                 throw RequestReader.invalid(AckRequest.class, "the body has no field 'ack'");

@@ -57,7 +57,7 @@ public final class TransferBodies {
         }
     }
 
-    /** The body of {@code POST /v1/send} on the remote port. Sends an earlier upload under its own name. */
+    /** The body of {@code POST /v1/send} on the remote port. The upload determines the file's name. */
     @RequestBody(
             usage =
                     "send {\"upload\": ID}; optional fields: \"limit\": \"40mbit\", \"to\": [\"node-2\", \"node-3\"],"

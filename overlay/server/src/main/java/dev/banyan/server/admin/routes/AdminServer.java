@@ -80,7 +80,7 @@ public final class AdminServer {
         return http != null;
     }
 
-    /** Serves a connection. Suspends timeouts while Pekko HTTP loads, which on a busy machine can outlast them. */
+    /** Calls {@link #serve}. Suspends timeouts while Pekko HTTP loads, which on a busy machine can outlast them. */
     private CompletionStage<Done> accept(Tcp.IncomingConnection connection, ActorSystem<?> system) {
         if (isHttpLoaded()) {
             return serve(connection, system);
@@ -136,7 +136,7 @@ public final class AdminServer {
     }
 
     /**
-     * Binds the port and starts serving. The stage fails with an {@link OverlayException} if the port cannot be bound.
+     * Binds the admin port and starts serving. The stage fails with an {@link OverlayException} if binding fails.
      *
      * @param system runs the server, which stops with it
      * @param sessions may be carried over from the node's previous server, as may {@code topics}

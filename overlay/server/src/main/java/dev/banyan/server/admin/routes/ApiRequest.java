@@ -71,7 +71,7 @@ abstract class ApiRequest {
                 });
     }
 
-    /** Returns the body; empty if the route is streamed. */
+    /** Returns the body; empty if {@link #readBodyThen} was not called, as for a streamed route. */
     byte[] body() {
         return body;
     }

@@ -25,10 +25,14 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class ApiRoute {
     private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)(\\.\\.\\.)?}");
 
-    /** The credentials that a route needs on the admin port. A console session counts as the token that created it. */
+    /**
+     * The credentials that a route needs on the admin port. A console session counts as the admin token or, if it is
+     * read-only, as the read-only token.
+     */
     enum LocalRule {
         /** A health probe, which needs no credentials. Also served to topic tokens and, if the port is open to the network, under any host name. */
         PROBE,
+        /** For the console's files and login. The handler checks any login code or session that it needs. */
         NO_TOKEN,
         /** The read-only token or the admin token. */
         READ_TOKEN,
@@ -141,7 +145,7 @@ final class ApiRoute {
                 .replaceAll(variable -> variable.group(1).toUpperCase(Locale.ROOT));
     }
 
-    /** Returns the method and the path, such as <code>GET /v1/deployments/{name}</code>. The audit log stores this text. */
+    /** Returns text such as <code>GET /v1/deployments/{name}</code>, the audit log's default name for the action. */
     @Override
     public String toString() {
         return method.value() + " " + path;

@@ -66,7 +66,7 @@ final class BrowserAccess {
                 .addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
     }
 
-    /** Responds to a preflight request from an origin that some token lists. */
+    /** Returns the response to a preflight request for a topic from an origin that some token lists; else empty. */
     Optional<HttpResponse> preflight(HttpRequest request) {
         if (!request.method().equals(HttpMethods.OPTIONS)
                 || allowedOrigin(request).isEmpty()) {

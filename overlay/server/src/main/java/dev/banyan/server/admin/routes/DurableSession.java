@@ -41,6 +41,7 @@ final class DurableSession {
     private CompletableFuture<Done> windowOpen = CompletableFuture.completedFuture(Done.getInstance());
 
     private CompletionStage<Done> subscriptionEnded = ended;
+    /** The number of lines that have an {@code ack} value, including a line that is still held back. */
     private long sentLines;
 
     DurableSession(String topic) {

@@ -29,7 +29,7 @@ final class DurableSessions {
                 .filter(session -> session.topic().equals(topic));
     }
 
-    /** Returns a new session, which holds the durable name until it ends. */
+    /** Returns a new session, which holds the durable name until it ends. Throws if another session holds it. */
     synchronized DurableSession open(String name, String topic) {
         DurableSession owner = openByName.get(name);
         if (owner != null && !owner.hasEnded()) {

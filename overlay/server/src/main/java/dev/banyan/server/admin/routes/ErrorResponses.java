@@ -64,7 +64,7 @@ final class ErrorResponses {
                 .addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
     }
 
-    /** For a request that the read-only token does not allow. */
+    /** For a request that the read-only token or a read-only console session does not allow. */
     static HttpResponse readOnly() {
         return Responses.error(
                 StatusCodes.FORBIDDEN,

@@ -12,7 +12,7 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /** The Pekko HTTP settings of the admin API, which override those for other servers in the process. */
 final class HttpSettings {
-    /** The connections reserved for authenticated clients, even during an anonymous flood: all streams, plus 16 ordinary requests. */
+    /** Reserved for clients with full rights, even in an anonymous flood: all streams, plus 16 ordinary requests. */
     private static final int RESERVED_CONNECTIONS = AdminSettings.STREAM_LIMIT_MAX + 16;
 
     /** Added to the request timeout to give the idle timeout. Short, because idle connections occupy slots. */
@@ -62,7 +62,7 @@ final class HttpSettings {
         return 2 * settings.subscriberLimit() + PublishRoutes.REQUESTS_MAX;
     }
 
-    /** The longest time that a connection may be idle, and that an unauthenticated connection may take to complete a request. */
+    /** The longest time that a connection may be idle, or an unauthenticated one may take to send its next request. */
     static Duration idleTimeout(AdminSettings settings) {
         return settings.requestTimeout().plus(IDLE_MARGIN);
     }

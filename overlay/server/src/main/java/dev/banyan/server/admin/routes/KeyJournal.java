@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the idempotency keys of durable topics as lines of JSON, so that they survive a restart. A key is synced before its request
- * publishes. The file is rotated once per {@link IdempotencyKeys#RETENTION}, and only one predecessor is kept, which bounds the size. Thread-safe.
+ * publishes. The file is rotated at most once per {@link IdempotencyKeys#RETENTION}, and only one predecessor is kept,
+ * which bounds the size. Thread-safe.
  */
 final class KeyJournal {
     private static final Logger LOG = LoggerFactory.getLogger(KeyJournal.class);
@@ -58,7 +59,7 @@ final class KeyJournal {
      * One line. The last line of a key supersedes the earlier ones.
      *
      * @param key a hash of the idempotency key and the name of the client's access token
-     * @param receipt the body of a response with status 200
+     * @param receipt the body of the response if its status was 200, otherwise null
      */
     record Entry(
             int version,
@@ -95,6 +96,7 @@ final class KeyJournal {
         this.rotatedNanos = restoredRetentionStartNanos;
     }
 
+    /** Finds a key written before this start. Such keys expire together when none is found for a retention period. */
     CompletionStage<Optional<Entry>> findFromEarlierRun(String key) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -174,7 +176,7 @@ final class KeyJournal {
         return synced;
     }
 
-    /** Records the end of a request that has begun. If this entry is lost, the topic's stores still know what was published. */
+    /** Records the end of a request. This needs no sync, because the topic's stores also know what was published. */
     void end(String key, State state, @Nullable String receipt) {
         disk.execute(() -> Optional.ofNullable(running.remove(key))
                 .ifPresent(begun -> append(new Entry(

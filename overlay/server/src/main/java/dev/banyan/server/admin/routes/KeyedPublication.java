@@ -116,8 +116,8 @@ final class KeyedPublication {
     }
 
     /**
-     * Answers a repetition of a request that timed out with success if its messages are now stored, so that the client
-     * does not publish them again. Otherwise, returns the original response.
+     * If the first request timed out but its messages are now found to be stored, answers a repetition with success, so
+     * that the client does not publish them again. Otherwise, returns the first response.
      */
     CompletionStage<HttpResponse> confirmIfTimedOut(Result first) {
         if (!first.isRepeated()

@@ -32,7 +32,7 @@ final class LocalRequest extends ApiRequest {
         return true;
     }
 
-    /** Returns the client's topic permissions. Throws unless the client sent a topic token or the admin token. */
+    /** Returns the client's topic permissions. Throws unless the client has a topic token or full rights. */
     TopicAccess topicAccess() {
         return topicAccess.orElseThrow();
     }

@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.PartialFunction;
 
-/** Counts and limits the admin API's streams, which are its long-lived requests. Also reads uploads and WebSocket messages. */
+/** Counts and limits one group of streams, which are long-lived requests. Also reads uploads and WebSocket messages. */
 final class OpenStreams extends AllDirectives {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final String END_MARKER = "{\"end\":true}";
@@ -111,7 +111,7 @@ final class OpenStreams extends AllDirectives {
         return trackedWebSocketInput().map(Optional::of).via(payloadsUntilEndMarker(sizeCheck));
     }
 
-    /** Passes the body of the request through {@code upload}, and responds with the result. There is no time limit. */
+    /** Passes the body through {@code upload}, and responds with the result. There is no time or size limit. */
     Route bodyUpload(Flow<ByteString, ?, NotUsed> upload, StatusCode success) {
         return ifBelowLimit(() ->
                 withoutRequestTimeout(() -> extractRequestEntity(entity -> completeWithFuture(entity.withoutSizeLimit()
@@ -227,6 +227,7 @@ final class OpenStreams extends AllDirectives {
                 .build();
     }
 
+    /** Describes a failure to the client. An unexpected failure is logged, and gets only a generic message. */
     static String messageForClient(Throwable failure) {
         Throwable cause = ErrorResponses.unwrap(failure);
         if (cause instanceof OverlayException

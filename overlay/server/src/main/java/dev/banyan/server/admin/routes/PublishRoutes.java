@@ -96,6 +96,7 @@ final class PublishRoutes extends AllDirectives {
         });
     }
 
+    /** Publishes the body, unless the request has an idempotency key under which it was already published. */
     private CompletionStage<HttpResponse> publishOnce(
             HttpRequest request, TopicAccess access, PublishTarget target, boolean batch, ByteString body) {
         List<PostedMessage> messages = batch ? PostedMessage.batch(request, body) : PostedMessage.single(request, body);

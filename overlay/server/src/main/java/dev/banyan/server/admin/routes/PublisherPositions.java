@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /**
  * The number of the last message that a subscriber has read from each publisher, encoded as text of bounded length for
- * the ID of a server-sent event. Closed publishers of one node share an entry if their publisher numbers are
+ * the ID of a server-sent event. Closed publishers of one run of a node share an entry if their publisher numbers are
  * consecutive. When there is no room, the entry that has been unchanged for longest is dropped. Not thread-safe.
  */
 final class PublisherPositions {

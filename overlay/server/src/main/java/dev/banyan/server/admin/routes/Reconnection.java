@@ -19,8 +19,9 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Controls whether a client of Server-Sent Events reconnects. An {@code EventSource} reconnects after every response
- * with status 200, and after no other. An error that occurs after that status has been sent therefore gets a marker as
- * its event ID. The client returns it in {@code Last-Event-ID}, so the node can reject the retry.
+ * with status 200, and after no other. If the subscription is refused or taken over after that status has been sent,
+ * the error event therefore gets a marker as its ID. The client returns the marker in {@code Last-Event-ID}, so the
+ * node can reject the retry.
  */
 final class Reconnection {
     /** Clients wait a random time between this and three times this, so that they do not all reconnect at once. */
@@ -52,7 +53,7 @@ final class Reconnection {
                         .isPresent();
     }
 
-    /** Turns a temporary failure into a stream with only an error event, if the client would otherwise give up. */
+    /** Turns a 5xx response to an EventSource into a stream with only an error event, so that it reconnects. */
     static HttpResponse asRetriableEvent(HttpRequest request, HttpResponse response) {
         if (response.status().intValue() < StatusCodes.INTERNAL_SERVER_ERROR.intValue()
                 || !isEventSource(request)
@@ -87,7 +88,7 @@ final class Reconnection {
         return Optional.empty();
     }
 
-    /** Whether another client has taken over this client's durable subscription. */
+    /** Whether the client's last event said that another client had taken over its durable subscription. */
     static boolean wasReplaced(HttpRequest request) {
         return request.getHeader("Last-Event-ID")
                 .filter(id -> id.value().equals(REPLACED_ID))

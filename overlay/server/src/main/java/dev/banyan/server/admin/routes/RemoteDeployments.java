@@ -88,8 +88,9 @@ final class RemoteDeployments {
     }
 
     /**
-     * Chooses the environment: the URL's, or else the only one of the deployment that the grant includes. Among
-     * several, a read uses the default one. A grant for all environments leaves the choice to {@link Deployments}.
+     * Chooses the environment: the URL's, or else the only one of the deployment that the grant includes. If there is
+     * none, uses the default one. If there are several, throws, unless the request is a read and one of them is the
+     * default. A grant for all environments leaves the choice to {@link Deployments}.
      */
     private static Deployments view(RemoteRequest request, boolean isRead) {
         if (request.query().text(ENVIRONMENT).isPresent() || request.caller().hasAllEnvironments()) {

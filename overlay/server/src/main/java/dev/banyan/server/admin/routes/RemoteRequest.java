@@ -66,7 +66,7 @@ final class RemoteRequest extends ApiRequest {
         return port.gateway;
     }
 
-    /** Attributes the request to an authenticated client. On a route that needs no credentials, the handler calls this. */
+    /** Attributes the request to an authenticated client. A login route has no caller until its handler calls this. */
     void setCaller(Caller known) {
         caller = known;
     }
@@ -75,7 +75,7 @@ final class RemoteRequest extends ApiRequest {
         return Objects.requireNonNull(caller, "an open route has no caller");
     }
 
-    /** Returns the environment in the query; empty for the default one. */
+    /** Returns the environment in the query; empty if the query names none. */
     String environment() {
         return query().text(ENVIRONMENT).orElse("");
     }
@@ -203,6 +203,7 @@ final class RemoteRequest extends ApiRequest {
         return response;
     }
 
+    /** Audits the request of an authenticated caller if it was refused, or if its route is an audited one. */
     private void auditIfRequired(String result, @Nullable String detail) {
         Caller known = caller;
         boolean isRefusal = result.equals(AuditEntry.REFUSED);

@@ -19,7 +19,7 @@ record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
         return new RemoteRule(true, _ -> {});
     }
 
-    /** Needs one of the verbs. Checks no name, so the handler must omit what the caller's grant does not cover. */
+    /** Needs one of the verbs. Checks no name, so the handler or an added check must enforce the grant's names. */
     static RemoteRule can(Verb verb, Verb... alternatives) {
         return new RemoteRule(false, request -> {
             if (List.of(alternatives).stream().noneMatch(request.caller()::can)) {

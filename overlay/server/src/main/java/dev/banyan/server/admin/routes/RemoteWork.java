@@ -25,7 +25,7 @@ final class RemoteWork {
 
     private RemoteWork() {}
 
-    /** Starts a command, and records its result in the audit log. */
+    /** Starts a command, defers its response, and records its result in the audit log. */
     static Route start(RemoteRequest request, Supplier<CompletionStage<?>> command) {
         return request.port().deferredResponses.start(() -> {
             CompletionStage<?> result = command.get()

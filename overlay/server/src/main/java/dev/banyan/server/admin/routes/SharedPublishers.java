@@ -24,7 +24,7 @@ final class SharedPublishers {
 
     private static final Duration IDLE_CHECK_INTERVAL = Duration.ofMinutes(1);
 
-    /** Added to each message's size in the publish buffer, which bounds the pending receipts of small messages. */
+    /** Charged to the publish buffer per message that lists no recipients, to bound the number of pending receipts. */
     private static final int OVERHEAD_BYTES = 256;
 
     /** A direct executor would run callbacks under locks. */

@@ -14,7 +14,7 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
-/** Fails an upload if requested bytes are late. Unlike {@code idleTimeout}, does not count back-pressured time. */
+/** Fails an upload if no bytes arrive for too long. Unlike {@code idleTimeout}, does not count back-pressured time. */
 final class StallTimeout extends GraphStage<FlowShape<ByteString, ByteString>> {
     private static final String TIMER_KEY = "stalled";
 

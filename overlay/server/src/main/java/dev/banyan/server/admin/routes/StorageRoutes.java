@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Handles the requests about disk space and backups. They walk or copy files, so responses are deferred. */
+/** Handles the requests about disk space, pins and backups. They walk or copy files, so responses are deferred. */
 final class StorageRoutes {
     /** The body limit of a request to pin cached files. It is high, because each file's URL and headers are listed. */
     static final long PIN_REQUEST_BYTES_MAX = 32 << 20;

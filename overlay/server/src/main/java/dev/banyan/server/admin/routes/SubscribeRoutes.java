@@ -59,6 +59,7 @@ final class SubscribeRoutes extends AllDirectives {
     private final ActorSystem<?> system;
     private final TopicBackend backend;
     private final OpenStreams adminStreams;
+    /** Counts the subscriptions that use Server-Sent Events or a topic token. Others count in adminStreams. */
     private final OpenStreams subscriberStreams;
     private final Duration keepAlive;
     private final long runId;
@@ -212,7 +213,7 @@ final class SubscribeRoutes extends AllDirectives {
                 .map(matched -> SubscriptionEvent.of(matched.delivery(), matched.topic()));
     }
 
-    /** Ends the open session of the same durable name, but refuses a client that lost the subscription to another. */
+    /** Ends the open session of the same durable name. Throws instead if this client has itself been replaced. */
     private CompletionStage<Done> endPreviousSession(HttpRequest request, ListenOptions options, String topic) {
         Optional<DurableSession> previous = options.durableName().flatMap(name -> sessions.current(name, topic));
         if (previous.isPresent() && Reconnection.wasReplaced(request)) {
@@ -231,7 +232,10 @@ final class SubscribeRoutes extends AllDirectives {
         return SubscriptionEvent.of(TopicLine.error(message, cause));
     }
 
-    /** Adds the line that says the subscription is ready: before all messages, or among them if it is late. */
+    /**
+     * Counts the stream, turns its failure into an error line, and adds the line that says the subscription is ready.
+     * That line comes before all messages, or among them if it is late.
+     */
     private static Source<SubscriptionEvent, NotUsed> withReadyLine(
             Source<SubscriptionEvent, Subscription> source, OpenStreams openStreams) {
         CompletableFuture<List<SubscriptionEvent>> ready = new CompletableFuture<>();

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Handles the requests about running transfers and sent directories on the admin port. */
+/** Handles the requests about transfers and sent directories on the admin port. */
 final class TransferRoutes {
     private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,18}");
     private static final int LONG_VALUE_BITS = 63;
@@ -55,6 +55,7 @@ final class TransferRoutes {
         return ok(Map.of("transfers", request.backend().transfers().reports()));
     }
 
+    /** Reports a transfer's progress. With a {@link PreferredWait}, first waits up to that long for its end. */
     static Route progress(LocalRequest request) {
         String id = id(request);
         TransferBackend transfers = request.backend().transfers();

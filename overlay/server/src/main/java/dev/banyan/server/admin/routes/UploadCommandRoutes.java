@@ -83,7 +83,7 @@ final class UploadCommandRoutes {
                         repository -> request.require(Verb.PUSH, repository)));
     }
 
-    /** Converts the body to the query parameters of a local push, so that both are validated by the same code. */
+    /** Limits the options to the grant, and parses them as the query of a local push, to share its validation. */
     private static ImageRequest options(RemoteRequest request, PushUploadRequest body) {
         Map<String, List<String>> parameters = new HashMap<>();
         parameters.put("allMembers", List.of(String.valueOf(body.allMembers())));

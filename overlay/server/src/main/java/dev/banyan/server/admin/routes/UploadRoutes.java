@@ -39,7 +39,7 @@ final class UploadRoutes {
     /** A body that trickles in is dropped after this time. A silent connection is closed sooner. */
     private static final Duration BODY_TIMEOUT = Duration.ofMinutes(2);
 
-    /** The limit on the memory of all bodies that are being received or stored. */
+    /** The limit on the memory of all bodies that are being received or stored. One grant may use half of it. */
     static final int BUFFERED_BYTES_MAX = 48 << 20;
 
     /** A smaller body still reserves this much of the memory limit, because handling it occupies a thread. */

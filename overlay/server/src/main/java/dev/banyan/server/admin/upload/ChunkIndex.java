@@ -114,7 +114,7 @@ public final class ChunkIndex {
         return index;
     }
 
-    /** The entries in Base64. */
+    /** Returns the digest and the checksums of every chunk, in Base64. */
     public String encoded() {
         return Base64.getEncoder().encodeToString(entries);
     }

@@ -9,7 +9,7 @@ import java.util.Arrays;
 
 /** Copies the missing chunks of an upload from an earlier version, where they may lie at any offset. Blocking; not thread-safe. */
 final class ChunkReuse implements ChunkSearch.CandidateVerifier<IOException> {
-    /** More checksum matches with a wrong digest fail the search. Each costs a SHA-256; only forgery causes many. */
+    /** The search fails beyond this many false checksum matches. Each costs a SHA-256; only forgery causes many. */
     private static final int FALSE_HITS_MAX = 256;
 
     private final Upload upload;

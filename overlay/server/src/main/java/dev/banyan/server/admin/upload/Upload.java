@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class Upload {
     private static final Logger LOG = LoggerFactory.getLogger(Upload.class);
 
-    /** The only caller who can see an upload, identified by its access grant and its authenticated subject. */
+    /** The only caller who can see an upload. {@code subject} is the grant's ID and the authenticated subject. */
     public record Owner(String grant, String subject) {}
 
     private final String id;

@@ -44,7 +44,7 @@ public final class UploadCommands {
                 List<String> notes,
                 SendOptions options);
 
-        /** The newest retained version that was sent under this name, or under a name that differs only in its version number. */
+        /** Opens the newest retained version sent under this name, ignoring version numbers. The caller closes it. */
         Optional<SourceContent> lastSent(String name) throws IOException;
 
         /**

@@ -9,7 +9,7 @@ public final class UploadException extends OverlayException {
     /** The cause, with the HTTP status and the error code by which clients recognise it. */
     public enum Reason {
         INVALID(400, "invalid-upload"),
-        /** The upload has expired, was lost in a restart of the node, or belongs to another caller. */
+        /** The upload has expired, was deleted, was lost in a restart of the node, or belongs to another caller. */
         UNKNOWN(404, "unknown-upload"),
         INCOMPLETE(409, "incomplete-upload"),
         TOO_LARGE(413, "upload-too-large"),

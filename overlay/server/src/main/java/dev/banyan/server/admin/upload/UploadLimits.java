@@ -11,7 +11,7 @@ public record UploadLimits(long bytesMax) {
     /** The name of the setting that configures {@link #bytesMax}. */
     public static final String SETTING = "banyan.remote.upload-limit";
 
-    /** An upload is deleted after this time without a new chunk or a request that uses it. */
+    /** An upload is deleted if for this long it gets no new chunk, is not resumed, and no command opens it. */
     public static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
     /** The number of uploads that one grant (a remote client's permissions) may have at a time. */

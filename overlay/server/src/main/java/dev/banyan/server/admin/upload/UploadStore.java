@@ -53,7 +53,7 @@ public final class UploadStore implements AutoCloseable {
     }
 
     /**
-     * Resumes the caller's upload of the same content, or else reserves the space for a new one. Then fills in missing
+     * Resumes the caller's upload with this description, or else reserves space for a new one. Then fills in missing
      * chunks from the bases, and from the caller's other uploads with the same {@link UploadDescription#names}.
      *
      * @throws UploadException if a limit is exceeded

@@ -145,7 +145,7 @@ final class GrantOptions {
                         .toString();
     }
 
-    /** Fails the command if the replacement of a grant would lose one of its limits because an option was omitted. */
+    /** Fails the command if a replacement would lose the grant's environments, pins or expiry by omitting an option. */
     void requireRestatedLimits(Grant former) {
         List<String> formerEnvironments = former.permissions().environments();
         if (environments == null && !formerEnvironments.contains("*")) {

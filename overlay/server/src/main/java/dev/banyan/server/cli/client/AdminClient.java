@@ -76,7 +76,7 @@ public final class AdminClient {
         connection.setWaitLimit(limit);
     }
 
-    /** What remains of the limit given to {@link #setWaitLimit}; {@code limit} itself if none applies, as locally. */
+    /** Returns what remains of the {@link #setWaitLimit} limit; for a local node or without a limit, the argument. */
     public Optional<Duration> remainingWait(Optional<Duration> limit) {
         return connection.remainingWait(limit);
     }
@@ -111,7 +111,7 @@ public final class AdminClient {
         return connection.stateFile(name);
     }
 
-    /** Returns whether anything responds at the address, healthy or not. */
+    /** Returns whether anything responds at the address, healthy or not. Throws for a remote node. */
     public boolean isReachable() {
         try {
             connection.probe();

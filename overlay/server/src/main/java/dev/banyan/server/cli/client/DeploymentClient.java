@@ -134,7 +134,7 @@ public final class DeploymentClient {
         return connection.get(deploymentPath(name) + "/history" + environmentQuery(), DeploymentHistory.class);
     }
 
-    /** Whether the name is deployed. False also if the node is too old to know deployments. */
+    /** Whether the name is deployed. False also for any error response, as from a node too old for deployments. */
     public boolean isDeployed(String name) {
         return getIfOk(deploymentPath(name) + "/environments", DeploymentEnvironments.class)
                 .map(DeploymentEnvironments::deployed)
@@ -142,14 +142,14 @@ public final class DeploymentClient {
                 .orElse(false);
     }
 
-    /** Returns the environments of a deployment; none if the node is too old to support environments. */
+    /** Returns the environments of a deployment; none for any error response, as from a node too old for them. */
     public List<String> environments(String name) {
         return getIfOk(deploymentPath(name) + "/environments", DeploymentEnvironments.class)
                 .map(DeploymentEnvironments::environments)
                 .orElse(List.of());
     }
 
-    /** The current generation; empty unless the name is deployed. */
+    /** The current generation; empty if the name is not deployed, or the node responds with an error. */
     public Optional<GenerationLine> currentGeneration(String name) {
         return findHistory(name)
                 .filter(DeploymentHistory::deployed)

@@ -29,10 +29,10 @@ public final class LineStream {
     }
 
     /**
-     * Passes each line to the handler, except the empty ones, which are heartbeats. Then closes the stream.
+     * Passes each line to the handler, except the empty ones, which are keep-alives. Then closes the stream.
      *
      * @return true if the node ended the stream, false if the handler did
-     * @throws CommandFailedException if the connection is lost
+     * @throws CommandFailedException if the connection is lost, or the handler finds a line malformed
      */
     public boolean forEach(Handler handler) {
         return forEach(handler, () -> {});

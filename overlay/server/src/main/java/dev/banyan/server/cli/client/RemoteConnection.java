@@ -119,7 +119,7 @@ final class RemoteConnection extends AdminConnection {
                 : post(target, (Record) body, newIdempotencyKey());
     }
 
-    /** Posts JSON. Of all requests with the same key, the node executes only one. */
+    /** Posts JSON. The node executes a send, a push or a change to a deployment only once per key. */
     Response post(String target, Record body, String idempotencyKey) {
         return send(new HttpsEndpoint.Request(
                 "POST",
@@ -128,7 +128,7 @@ final class RemoteConnection extends AdminConnection {
                 RequestWriter.write(body).getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Returns the first response that is neither a transient failure nor a "busy" error. */
+    /** Returns the first response that is neither a transient failure nor a "busy" error. Throws if time runs out. */
     Response send(HttpsEndpoint.Request request) {
         while (true) {
             Response response;

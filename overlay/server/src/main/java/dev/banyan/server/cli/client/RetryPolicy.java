@@ -44,7 +44,10 @@ final class RetryPolicy {
         this.notes = notes;
     }
 
-    /** Limits the total time for uploading and waiting in the node's queue. The limit also caps the retries while the node is unreachable. */
+    /**
+     * Limits the total time for uploading and waiting in the node's queue, and discards the time counted so far. The
+     * limit also caps the retries while the node is unreachable.
+     */
     synchronized void setTimeLimit(Duration limit) {
         timeLimit = Optional.of(limit);
         startNanos = Optional.empty();
@@ -74,7 +77,7 @@ final class RetryPolicy {
         return Duration.ofNanos(nanoClock.getAsLong() - nanos);
     }
 
-    /** Records that the node has handled a request. */
+    /** Records that the node has responded, even if only to say that it is busy. This ends any outage. */
     synchronized void recordResponse() {
         if (outageStartNanos.isPresent()) {
             outageEndNanos = Optional.of(nanoClock.getAsLong());
@@ -84,7 +87,7 @@ final class RetryPolicy {
         hasResponded = true;
     }
 
-    /** Pauses after a failed attempt, and returns whether to make another. */
+    /** Records a failed attempt. Returns false if the outage has lasted too long; else pauses and returns true. */
     boolean awaitRecovery(String failure) {
         Optional<Duration> delay = delayAfterFailure(failure);
         delay.ifPresent(pause);

@@ -35,7 +35,7 @@ public final class TopicClient {
                 connection, path, messages, json -> handleReport(json, onAcknowledged), "publishing failed");
     }
 
-    /** Passes the report's receipts to the listener. Returns the report if it is the final one, otherwise null. */
+    /** Passes on the report's receipts, or throws its error. Returns the report if it is the final one, else null. */
     private static @Nullable PublishReport handleReport(String json, Consumer<PublishReport.OfMessage> onAcknowledged)
             throws IOException {
         PublishReport report = Json.read(json, PublishReport.class);
@@ -58,7 +58,10 @@ public final class TopicClient {
         return connection.openLineStream(requestPath(topic, "messages", parameters), "the subscription", headers);
     }
 
-    /** Acknowledges a durable subscription's messages, up to the one with this {@code ack} value. {@code end} ends the subscription. */
+    /**
+     * Acknowledges a durable subscription's messages, up to the one with this {@code ack} value. {@code end} ends the
+     * subscription; only then may {@code ack} be null.
+     */
     public void acknowledge(String topic, String durableName, @Nullable String ack, boolean end) {
         connection.post(
                 requestPath(topic, "ack", Map.of("durable", durableName)),

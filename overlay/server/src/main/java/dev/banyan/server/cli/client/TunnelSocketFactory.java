@@ -129,7 +129,7 @@ final class TunnelSocketFactory extends SSLSocketFactory {
             throw exchange.closed();
         }
 
-        /** Closes the socket when a write times out. A write would otherwise block for as long as the peer does not read. */
+        /** The stream closes the socket on a write timeout. A write would otherwise block until the peer reads. */
         @Override
         public OutputStream getOutputStream() throws IOException {
             return new FilterOutputStream(super.getOutputStream()) {

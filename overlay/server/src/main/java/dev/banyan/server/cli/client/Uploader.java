@@ -48,8 +48,8 @@ final class Uploader {
     private static final long PROGRESS_LOG_BYTES_MIN = 16 * 1024 * 1024;
 
     /**
-     * A batch may exceed the basic size only if the previous batch took less time than this. On a slow uplink, a large
-     * batch could exceed the node's timeout.
+     * A batch may exceed {@link ChunkBatch#BASIC_CONTENT_BYTES} only if the previous batch took less time than this. On
+     * a slow uplink, a large batch could exceed the node's timeout.
      */
     private static final Duration QUICK_BATCH_TIME = Duration.ofSeconds(2);
 

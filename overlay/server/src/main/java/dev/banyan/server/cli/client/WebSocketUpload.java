@@ -60,7 +60,7 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
      * Sends all messages and waits for the final result.
      *
      * @param errorPrefix the start of the error message
-     * @throws CommandFailedException if the node is unreachable, rejects the upload or disconnects
+     * @throws CommandFailedException if the node is unreachable, rejects the upload or disconnects, or the source fails
      */
     static <R> R send(
             AdminConnection connection,

@@ -14,7 +14,7 @@ final class Confirmation {
     private boolean yes;
 
     /** Whether to ask the operator. False if {@code CI} is set, because some CI systems give their jobs a terminal that nobody reads. */
-    @SuppressWarnings("SystemConsoleNull") // The launcher has checked the output streams.
+    @SuppressWarnings("SystemConsoleNull") // The other conditions test for a terminal.
     boolean isNeeded(Console console) {
         return !yes
                 && console.outIsTerminal()

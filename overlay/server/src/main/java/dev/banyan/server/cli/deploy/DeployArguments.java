@@ -90,7 +90,7 @@ final class DeployArguments {
         }
     }
 
-    /** Checks the selector. Then shows the plan in a dry run, or else starts the rollout and follows it. */
+    /** Checks the selector. Then shows the plan in a dry run, or else confirms, starts and follows the rollout. */
     void execute(
             Console console,
             RolloutMonitor monitor,

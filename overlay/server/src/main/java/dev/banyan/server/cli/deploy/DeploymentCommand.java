@@ -40,7 +40,7 @@ public final class DeploymentCommand {
 
     static final String NAME_HELP = "The name of the deployment.";
 
-    /** Members in these states have not verified their files. */
+    /** Members in these states have not verified their files. Offline members are handled separately. */
     private static final List<DeploymentStatus.MemberState> UNVERIFIED = List.of(
             DeploymentStatus.MemberState.REFUSED,
             DeploymentStatus.MemberState.WAITING,

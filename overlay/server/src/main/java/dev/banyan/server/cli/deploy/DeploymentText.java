@@ -92,7 +92,7 @@ final class DeploymentText {
         return Format.names(members.stream().map(Member::name).toList(), NAMES_MAX);
     }
 
-    /** The members that need an operator's attention. */
+    /** The members that have a {@link #cause}, except those that are current or refuse the deployment. */
     static List<Member> troubledMembers(DeploymentReport report) {
         return report.members().stream()
                 .filter(member -> member.state() == MemberState.BEHIND
@@ -123,7 +123,7 @@ final class DeploymentText {
                 + (tally(report).isEmpty() ? "" : "; " + tally(report));
     }
 
-    /** The version that the members should run: the stable version if the rollout is rolling back or has been rolled back. */
+    /** The short ID of the version that the members should run: the stable one if the rollout is or was rolled back. */
     private static String desiredVersion(GenerationLine generation) {
         boolean isReverted = generation.state().endsWith("_BACK");
         return shortVersion(isReverted ? generation.stableVersion() : generation.version());

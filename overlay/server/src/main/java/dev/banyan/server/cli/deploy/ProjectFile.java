@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /**
- * The file in an application's repository that holds the application's name, environments and options. The keys are options of {@code deploy}. Methods throw
- * {@link ConfigException} if the file is invalid.
+ * The file in an application's repository that holds the application's name, environments and options. An option's key
+ * is its name in {@code deploy}. Methods throw {@link ConfigException} if the file is invalid.
  */
 record ProjectFile(Path file, Config config) {
     static final String FILE_NAME = "banyan-deploy.conf";
@@ -205,9 +205,11 @@ record ProjectFile(Path file, Config config) {
     }
 
     /**
-     * Sets the options that were not given on the command line, and adds to the {@link #CUMULATIVE} options.
+     * Sets the options that were not given on the command line, and adds to the {@link #CUMULATIVE} options. The
+     * environment's section overrides the top level.
      *
      * @return the environment: the given one, or else the only one in the file; null if there is none
+     * @throws UsageException if the file defines environments, and none of them is selected
      */
     @Nullable
     String applyTo(CommandSpec command, @Nullable String givenEnvironment) {

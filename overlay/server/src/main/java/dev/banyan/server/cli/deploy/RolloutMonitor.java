@@ -30,7 +30,7 @@ public final class RolloutMonitor {
     /** The minimum time between progress lines that differ only in their counts. */
     private static final Duration COUNTS_INTERVAL = Duration.ofSeconds(5);
 
-    /** Consecutive failed requests after which the node counts as gone. */
+    /** The number of consecutive failed requests after which a local node counts as gone. */
     private static final int ERRORS_MAX = 3;
 
     /** The maximum number of distinct warnings to print; {@code banyan deployment status NAME} shows the others. */
@@ -50,7 +50,7 @@ public final class RolloutMonitor {
     private long countsShownNanos;
     private int shownWaveCount;
 
-    /** False during {@code deployment status --repair}, whose reports describe a rollout that has ended. */
+    /** Set by {@link #follow}. False during a repair, whose reports describe a rollout that has ended. */
     private boolean showsProgress;
 
     public RolloutMonitor(Console console, Signals signals, NodeOptions node, boolean json) {
@@ -113,7 +113,7 @@ public final class RolloutMonitor {
         }
     }
 
-    /** Polls until the rollout has finished or the time limit has passed, and returns the last report. */
+    /** Polls until the rollout, rollback or repair has finished or timed out, and returns the last report. */
     DeploymentReport await(DeploymentClient client, DeploymentReport started, Optional<Duration> timeout) {
         return Interruptible.await(signals, continuationMessage(started), () -> {
             long startNanos = System.nanoTime();
@@ -217,7 +217,7 @@ public final class RolloutMonitor {
         }
     }
 
-    /** Prints the warnings of the members that run the deployed version, each distinct warning once. */
+    /** Prints the warnings of the current members, each distinct warning once. */
     private void noteWarnings(DeploymentReport report) {
         report.membersIn(MemberState.CURRENT).stream()
                 .filter(member -> !member.detail().isEmpty())

@@ -12,13 +12,13 @@ interface ContentSource {
      *
      * @param bytes the size of the whole content, or {@link dev.banyan.overlay.files.fetch.origin.OriginContent#UNKNOWN_LENGTH}
      * @param from where the content comes from, as the name of a {@link dev.banyan.overlay.FetchedContent.From}
-     * @param version identifies the content: two responses with the same version are parts of the same content
+     * @param version identifies the content, so that parts of different content are not joined; empty if unknown
      * @param isSegmented whether the content is too large for the node's cache, so that {@code get} must keep partial
      *     downloads itself
      */
     record Opened(InputStream body, long bytes, String from, String version, boolean isSegmented) {}
 
-    /** The origin is unreachable or overloaded. */
+    /** The origin is unreachable, or has failed in a way that is worth a retry. */
     final class OriginUnavailableException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -33,7 +33,7 @@ interface ContentSource {
         }
     }
 
-    /** The origin cannot prove that it still serves the content of which a part has been downloaded. */
+    /** The content has changed since a part of it was downloaded, or the origin cannot prove that it has not. */
     final class ContentChangedException extends IOException {
         private static final long serialVersionUID = 1;
     }

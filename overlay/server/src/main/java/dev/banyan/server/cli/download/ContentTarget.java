@@ -167,7 +167,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Makes {@link #close} keep an incomplete file for {@link #resume}. */
+    /** Makes {@link #close} keep an incomplete file for a later command. Has no effect before {@link #resume}. */
     synchronized void keepIfInterrupted(String version) {
         requireOpen();
         if (partial != null) {
@@ -207,7 +207,7 @@ final class ContentTarget implements AutoCloseable {
         return tempFile != null || bytes == 0;
     }
 
-    /** Discards what has been written. */
+    /** Discards what has been written. The caller must check {@link #canRestart} first. */
     synchronized void restart() {
         resumableVersion = null;
         try {
@@ -222,7 +222,7 @@ final class ContentTarget implements AutoCloseable {
         bytes = 0;
     }
 
-    /** Whether the content has the required digest, or no digest is required. Call this only after the last write. */
+    /** Whether the content has the expected digest, or none is expected. Call this only after the last write. */
     boolean matchesDigest() {
         return expectedDigest.isEmpty() || expectedDigest.get().equals(actualDigest());
     }
@@ -234,7 +234,7 @@ final class ContentTarget implements AutoCloseable {
         return actualDigest;
     }
 
-    /** Verifies the digest and commits the file. */
+    /** Verifies the digest, flushes the output, and moves the temporary file, if any, to the destination. */
     synchronized void commit() {
         requireOpen();
         resumableVersion = null;
@@ -254,7 +254,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Copies permissions if both files have one owner. Otherwise another user could plant a file to gain access. */
+    /** Copies permissions only if the owners are equal, so that another user cannot plant a file to gain access. */
     static void inheritAccess(Path replaced, Path replacement) throws IOException {
         try {
             if (Files.getOwner(replaced).equals(Files.getOwner(replacement))) {
@@ -266,7 +266,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Deletes the temporary file unless it was committed, or can be resumed. */
+    /** Closes the output, except stdout. An uncommitted temporary file is kept if resumable, and else deleted. */
     @Override
     public void close() {
         closed = true;

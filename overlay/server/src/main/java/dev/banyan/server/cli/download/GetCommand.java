@@ -126,7 +126,7 @@ public final class GetCommand implements Runnable {
     /**
      * The JSON result.
      *
-     * @param file the absolute path; null for stdout
+     * @param file the absolute path of the output file
      * @param from the source: STORE (the node's cache), GROUP or ORIGIN; UNDECIDED if it was still unknown at the start
      *     of the response; FILE if an output file of {@code -i} already existed with the expected digest
      */
@@ -195,8 +195,8 @@ public final class GetCommand implements Runnable {
     }
 
     /**
-     * Whether the request may carry credentials, in its headers or its URL. The output is then made private, because
-     * other local users might not be allowed to download the content.
+     * Whether the request may carry credentials, from its headers, its URL or netrc. The output is then made private,
+     * because other local users might not be allowed to download the content.
      */
     private static boolean hasCredentials(URI uri, FetchOptions options, Netrc netrc) {
         return !Credentials.areAbsent(

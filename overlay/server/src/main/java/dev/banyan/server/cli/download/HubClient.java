@@ -39,7 +39,7 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
     private static final int PAGE_BYTES_MAX = 16 << 20;
     private static final int PAGES_MAX = 10_000;
 
-    /** The longest {@code Retry-After} to honour. The hub's rate limits apply to windows of five minutes. */
+    /** How long a request may wait for {@code Retry-After} in total. The hub limits rates per five minutes. */
     private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
 
     private static final String ACCESS_ADVICE = "set HF_TOKEN to a token that has access to it, or run 'hf auth login'";
@@ -110,7 +110,7 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
                 0, HttpUrl.parse(url), digest.startsWith(Sha256.PREFIX) ? options.withDigest(digest) : options, path);
     }
 
-    /** Encodes like the hub's own client, so that both use the same cache key, which for a small file has the URL. */
+    /** Encodes like the hub's own client, so that both use the same cache key; a small file's key contains its URL. */
     private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8)
                 .replace("+", "%20")

@@ -78,8 +78,8 @@ final class HubDirectory {
             snapshot.selected()
                     .forEach(entry ->
                             files.put(entry.name(), snapshot.file(entry).digest()));
-            // If the download needs credentials, only the owner may read the digests: each gives access to the content
-            // in the cache.
+            // Request headers may be credentials. Only the owner may then read the digests, because each gives access
+            // to the content in the cache.
             boolean isPrivate =
                     !snapshot.selected().getFirst().options().headers().isEmpty();
             (isPrivate ? AtomicFile.at(contentsFile).withPermissions("rw-------") : AtomicFile.at(contentsFile))
@@ -135,7 +135,10 @@ final class HubDirectory {
                 && OutputDirectory.sizeIfVerified(file, digest).isPresent();
     }
 
-    /** Deletes the files that are about to be replaced, and unmodified recorded files that the new commit lacks or has changed. */
+    /**
+     * Deletes the files that are about to be replaced, after copying their permissions to the staged files. Removes
+     * from {@code recorded} the files that the new commit lacks or has changed, and deletes those that are unmodified.
+     */
     private void deleteOutdated(Map<String, String> recorded) throws IOException {
         List<Path> outdated = new ArrayList<>();
         for (Map.Entry<String, Path> file : staged.entrySet()) {

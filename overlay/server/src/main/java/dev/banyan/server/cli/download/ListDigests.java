@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes the digests in a line of a download list. Each is returned as {@code sha256:HEX} or rejected, never ignored. */
+/** Finds the digests in a {@link ListLine}. Outside comments, each is returned as {@code sha256:HEX} or rejected. */
 final class ListDigests {
     private static final String LABEL = "(?:sha-?\\d{0,3}(?:[-_/]\\d{3})?|md\\d|blake\\w{1,6}|b[23]|crc\\w{0,6}|adler32"
             + "|xxh\\w{0,6}|checksum|digest|hash|integrity)(?:sum)?";
@@ -33,7 +33,7 @@ final class ListDigests {
 
     private ListDigests() {}
 
-    /** Parses text that must be a digest. */
+    /** Parses text that must be a SHA-256 digest. */
     static String parse(String text) {
         Matcher digest = SHA256.matcher(text);
         if (!digest.matches()) {
@@ -43,7 +43,7 @@ final class ListDigests {
         return "sha256:" + digest.group(1).toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the digests in a URL's fragment and {@code checksum} parameter. Other parts are not parsed. */
+    /** Returns the digests in a URL's fragment and {@code checksum} parameter. Rejects an {@link #APPENDED} digest. */
     static List<String> ofUrl(String url) {
         String[] urlAndFragment = url.split("#", 2);
         if (APPENDED.matcher(urlAndFragment[0]).find()) {

@@ -24,7 +24,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     private static final Pattern EXTENSION = Pattern.compile("\\.\\d?[A-Za-z]\\w{0,11}$");
     private static final Pattern SCHEME = Pattern.compile("(?i)([a-z0-9,;|])?https?://");
 
-    /** Other words with an equals sign, such as {@code lr=0.1}, are valid in file names, and do not match. */
+    /** Matches only what looks like aria2's options, because words such as {@code lr=0.1} are valid in names. */
     private static final Pattern ARIA2_OPTION_OR_URL = Pattern.compile(
             "(?i)\\h(?:out|dir|header|referer|split|continue|pause|timeout|gid|[a-z]*+-[a-z-]++)=|\\hhttps?://");
 

@@ -79,7 +79,7 @@ final class ListRunner {
             } catch (RuntimeException e) {
                 unexpected = unexpected == null ? e : unexpected;
             }
-            // Clear any interrupt from this entry's timeout, so that it does not abort the next entry.
+            // Clear any interrupt that this entry has left, so that it does not abort the next entry.
             Thread.interrupted();
         }
         if (unexpected != null) {

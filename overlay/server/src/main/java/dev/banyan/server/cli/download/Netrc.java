@@ -75,7 +75,7 @@ final class Netrc {
         for (String line : MACRO.matcher(text).replaceAll("").lines().toList()) {
             Matcher token = TOKEN.matcher(line);
             String previous = "";
-            // A password can start with '#'.
+            // A token that starts with '#' begins a comment, unless it is a password.
             while (token.find() && (!token.group().startsWith("#") || previous.equals("password"))) {
                 String quoted = token.group("quoted");
                 previous = quoted == null ? token.group("bare") : quoted.replaceAll("\\\\(.)", "$1");

@@ -25,10 +25,10 @@ final class NodeSource implements ContentSource {
     private record ErrorBody(String error) {}
 
     /**
-     * Paths that might be accessible to both the command and the node. If so, the content bypasses the socket.
+     * Paths that the command and the node might both be able to read.
      *
-     * @param cache the node's cache directory
-     * @param output the file that the command writes
+     * @param cache the node's cache directory, from which the command can read the content instead of from the socket
+     * @param output the temporary file that the command writes, from which the node can serve segments to others
      */
     record LocalFiles(Optional<Path> cache, Optional<Path> output) {}
 
@@ -107,6 +107,7 @@ final class NodeSource implements ContentSource {
         return headers;
     }
 
+    /** Converts an error response to the exception that {@link #open} throws. Throws if the failure is permanent. */
     private IOException failure(StreamedResponse response, long position) throws IOException {
         String body = new String(response.body().readAllBytes(), StandardCharsets.UTF_8);
         String originStatus = header(response, FetchHeaders.ORIGIN_STATUS).orElse("");

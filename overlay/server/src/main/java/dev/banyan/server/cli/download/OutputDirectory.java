@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The directory that receives the files of a download list. Thread-safe. */
+/** The directory that receives the files of a download list or a hub repository. Thread-safe. */
 final class OutputDirectory {
     /** Bounds the memory of {@link #namesByDirectory}. Further names are looked up one by one. */
     private static final int NAMES_MAX = 2 * DownloadList.ENTRIES_MAX;

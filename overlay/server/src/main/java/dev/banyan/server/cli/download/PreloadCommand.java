@@ -142,7 +142,7 @@ public final class PreloadCommand implements Runnable {
 
     /** The number of recipients if {@code --to} is a count; otherwise 0. */
     private int recipientCount;
-    /** The recipients that were named, or chosen for a count; empty for all members, or if the node chooses. */
+    /** The names or labels of the recipients; empty for all members, or if the node chooses them for a count. */
     private List<String> recipients = List.of();
 
     private long startNanos;
@@ -308,6 +308,7 @@ public final class PreloadCommand implements Runnable {
         }
     }
 
+    /** Pins the files, runs the transfers, if any remain, and then fails if the pin is found to be incomplete. */
     private void pinAndSend(PinRequest request, Runnable transfers) {
         String name = request.name();
         StorageClient storage = node.client().storage();

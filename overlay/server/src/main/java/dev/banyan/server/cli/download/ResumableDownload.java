@@ -40,7 +40,7 @@ final class ResumableDownload {
     /**
      * Prepares a download.
      *
-     * @param url the URL without secrets, for messages
+     * @param url the URL without secrets; it appears in messages, and identifies the {@link PartialFile}'s content
      * @param directSource returns a source that reads from the origin; its argument is the reason for bypassing the node
      * @param openProgress opens the progress display for the content's size
      * @param retryAfterMax how long to keep honouring {@code Retry-After} while the download makes no progress
@@ -118,7 +118,7 @@ final class ResumableDownload {
         }
     }
 
-    /** Returns the source for the next attempt, after waiting if a back-off is due. */
+    /** Returns the source for the next attempt, after waiting if a back-off is due. Throws if no retry is left. */
     private ContentSource recoverFromInterruption(ContentSource source, IOException failure, Duration attemptDuration) {
         if (source instanceof NodeSource node) {
             if (!node.isReachable()) {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan store}: shows and frees the disk space of a node, and inspects its download cache on disk. */
+/** {@code banyan store}: shows and frees a node's disk space, manages its cache, and backs up its messages. */
 @Command(
         name = "store",
         description = {
@@ -260,6 +260,7 @@ public final class StoreCommand {
         for (String argument : entries) {
             Optional<HttpUrl> url = urlOf(argument);
             String displayName = url.map(HttpUrl::toString).orElse(argument);
+            // An argument with "?#" is a cache key already: its query has been hashed.
             String key = url.filter(_ -> !argument.contains("?#"))
                     .map(rules::address)
                     .orElse(argument);

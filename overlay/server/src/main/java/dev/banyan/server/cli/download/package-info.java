@@ -1,5 +1,5 @@
 /**
- * Commands for content from origins: downloads, preloading, the cache and the registry mirror's client configuration.
+ * Commands for content from origins: downloads, preloading, the cache and the configuration of mirror clients.
  */
 @NullMarked
 package dev.banyan.server.cli.download;

@@ -99,7 +99,7 @@ public final class CommandHelp {
                 .toList();
     }
 
-    /** Returns the options that are not global, in declaration order. */
+    /** Returns the visible options that are not global: first the command's own, then the inherited ones. */
     public List<Entry> options() {
         return options(option -> !isGlobal(option));
     }

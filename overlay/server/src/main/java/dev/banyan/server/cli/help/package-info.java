@@ -1,5 +1,6 @@
 /**
- * Renders the documentation of commands from their picocli annotations: {@code --help} and the manual page.
+ * Renders the documentation of commands from their picocli annotations: {@code --help}, the manual page and the
+ * completion script.
  *
  * <p>{@link dev.banyan.server.cli.help.CommandHelp} describes the conventions that a command's annotations follow.
  */

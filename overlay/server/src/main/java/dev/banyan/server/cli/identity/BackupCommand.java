@@ -73,7 +73,8 @@ public final class BackupCommand implements Runnable {
     }
 
     /**
-     * Whether the file backs up this issuer. If not, it may hold the only copy of a CA that was replaced by mistake.
+     * Whether the file backs up this issuer. Any other file must not be overwritten, because it may hold the only copy
+     * of a CA that was replaced by mistake.
      */
     private boolean fileHasSameIssuer(IssuerBackup backup) {
         try (InputStream in = Files.newInputStream(file)) {

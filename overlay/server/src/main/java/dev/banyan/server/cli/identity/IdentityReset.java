@@ -39,7 +39,7 @@ public final class IdentityReset {
             "edges",
             "records",
             "hooks",
-            "received");
+            "received"); // the records of received files, not the files
 
     private static final List<String> SETTINGS_TO_CLEAR = List.of(
             "name",

@@ -60,7 +60,6 @@ final class NodeSetup {
     private final Config existing;
 
     /**
-     * @param configFile the configuration file
      * @param dataDirectory the directory for the node's state and received files, unless the file names others
      */
     NodeSetup(SetupOptions options, Path configFile, Path dataDirectory) {
@@ -88,7 +87,7 @@ final class NodeSetup {
                 options, NodeOptions.installedFile(), Path.of(System.getProperty("banyan.home", ""), "data"));
     }
 
-    /** The section {@code banyan} as it was before this command. */
+    /** The section {@code banyan} as it was when this object was created; the defaults if there was no file. */
     Config existingConfig() {
         return existing;
     }
@@ -148,12 +147,13 @@ final class NodeSetup {
         return options.address != null;
     }
 
-    /** Returns the link address for a node that has no peers to reach. */
+    /** Returns the link address without regard to peers: a detected address is that of the default route. */
     ListenSettings linkSettings() {
         return linkSettings(List.of(), ProxySettings.DIRECT);
     }
 
-    /** Returns the link address, at which other nodes reach this one.
+    /**
+     * Returns the link address, at which other nodes reach this one.
      *
      * @param peers the addresses that this machine must be able to reach through {@code route}
      */
@@ -188,7 +188,7 @@ final class NodeSetup {
                         + address + "'");
     }
 
-    /** The configured advertised host, or else {@code link.host}; empty if that is a wildcard or 127.0.0.1. */
+    /** The configured advertised host, or else {@code link.host}; empty if the latter is a wildcard or 127.0.0.1. */
     private String configuredHost() {
         String advertised = existing.getString("link.advertised-host");
         String host = existing.getString("link.host");

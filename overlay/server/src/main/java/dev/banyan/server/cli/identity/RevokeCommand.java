@@ -192,8 +192,8 @@ public final class RevokeCommand implements Runnable {
     }
 
     /**
-     * Returns the node's enrolment, or empty if it is damaged, which must not block a revocation. {@link #sign} and
-     * {@link #requireCovered} report the damage.
+     * Returns the target's enrolment; empty if it is missing or damaged. Damage must not block a revocation. {@link
+     * #sign} and {@link #requireCovered} report it.
      */
     private static Optional<EnrolledNode> enrolmentIfIntact(IssuerDirectory issuer, String target) {
         try {
@@ -203,7 +203,7 @@ public final class RevokeCommand implements Runnable {
         }
     }
 
-    /** Fails if the revoked node might have a renewed certificate that the revocation does not cover. */
+    /** Fails or warns if the revoked node might have a newer certificate that the revocation does not cover. */
     private void requireCovered(DurableRecord record) throws IOException {
         Revocation revocation = RecordSignatures.revocationIn(record).orElseThrow();
         IssuerDirectory issuer = IssuerDirectory.in(node.stateDirectory());
@@ -264,7 +264,7 @@ public final class RevokeCommand implements Runnable {
             boolean isMember,
             List<String> stillValidRecordDigests)
             throws IOException {
-        ca.read();
+        ca.read(); // only checks that the CA is readable
         List<X509Certificate> issued = ca.issuedCertificates().stream()
                 .filter(certificate -> CertificateNames.of(certificate).contains(target))
                 .toList();

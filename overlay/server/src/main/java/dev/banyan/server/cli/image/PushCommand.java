@@ -193,6 +193,7 @@ final class PushCommand implements Runnable {
                             .isPresent()) {
                 return report;
             }
+            // Add a millisecond per member, because each poll queries the members.
             Waiting.pause(Duration.ofMillis(pauseMillis + members.size()));
         }
     }

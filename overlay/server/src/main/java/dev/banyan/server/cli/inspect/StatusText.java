@@ -28,7 +28,7 @@ public final class StatusText {
     private static final int LABEL_WIDTH = "links ended".length() + 2;
 
     private final List<List<String>> lines = new ArrayList<>();
-    private final int width;
+    private final int width; // the room for a value, without its label
 
     private final Listing listing;
 
@@ -180,6 +180,7 @@ public final class StatusText {
         Table members = new Table().name("").text("", 2).text("", 1).text("", 0);
         List<NodeStatus.Member> ordered = new ArrayList<>(membership.members());
         if (listing.shortens(ordered.size())) {
+            // List the members that are unreachable or not up first, so that the shortened list shows them.
             ordered.sort(Comparator.comparing(m -> m.reachable() && m.status().equals("Up")));
         }
         listing.shownRows(ordered)

@@ -43,7 +43,7 @@ final class TreeText {
         this.shown = shape.subtree(topMembers, depth);
     }
 
-    /** Returns the greatest depth that fits the listing's row limit, but at least 1, so that more than the root is drawn. */
+    /** The greatest depth that fits the row limit, or MAX_VALUE if all fit. At least 1, to draw more than the top. */
     private static int fittingDepth(List<List<String>> levels, Listing listing) {
         int rows = 0;
         for (int level = 0; level < levels.size(); level++) {

@@ -76,7 +76,8 @@ final class IssuerPod {
         // The ID depends only on the Secret's name, so a new token replaces that of an earlier installation.
         String id = JoinToken.idOf(workload.secretName());
         Optional<JoinToken> token = secret.token();
-        // Create no token if the administrator supplies one (an "operator token"). Earlier Helm charts required one.
+        // Publish no token if the administrator supplies one (an "operator token"). Earlier Helm charts required one,
+        // so a mounted token that the Helm values do not name also counts, unless a token is already published.
         if (workload.hasOperatorToken()
                 || (pod.hasOperatorToken() && !pod.core().hasOperatorToken() && token.isEmpty())) {
             issuer.deleteToken(id);

@@ -32,7 +32,7 @@ record JoinSecret(String path, ObjectNode object) {
         return value("ca");
     }
 
-    /** Returns the join token; empty if unpublished, managed by the operator, or damaged (the issuer replaces it). */
+    /** Returns the join token; empty if none is published, or if it is damaged (the issuer then replaces it). */
     Optional<JoinToken> token() {
         try {
             return value("token").map(JoinToken::parse);

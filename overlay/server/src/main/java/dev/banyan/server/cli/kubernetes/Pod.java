@@ -14,7 +14,7 @@ import java.nio.file.Path;
  * @param name the name of the Banyan node
  * @param machine the name of the Kubernetes node
  * @param siteLabel the label of the Kubernetes node whose value becomes the Banyan site; empty for none
- * @param operatorToken the mount path of the join token Secret that the administrator may supply
+ * @param operatorToken the file where a join token that the administrator supplies is mounted; may be missing
  * @param output the directory that the init container shares with the Banyan node's container
  * @param awaitsRestore whether the issuer (the core pod that holds the CA) awaits a restore instead of creating a CA
  */

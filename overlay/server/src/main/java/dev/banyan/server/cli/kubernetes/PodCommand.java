@@ -30,13 +30,13 @@ public final class PodCommand {
     private static final Duration POLL_MIN = Duration.ofSeconds(1);
     private static final Duration POLL_MAX = Duration.ofSeconds(10);
 
-    /** Each pause is the total wait so far divided by this, so that many pods do not overload the API server. */
+    /** A pause is the wait so far divided by this, within the bounds above, to limit the API server's load. */
     private static final int POLL_DIVISOR = 15;
 
     /** After this time, the container fails, and the kubelet starts it again. */
     private static final Duration PREPARE_TIMEOUT = Duration.ofDays(1);
 
-    /** If errors persist for this long, the container fails, so that the pod's status shows the problem. */
+    /** If I/O errors persist for this long, the container fails, so that the pod's status shows the problem. */
     private static final Duration ERROR_DURATION_MAX = Duration.ofMinutes(1);
 
     /** Limits the wait for the clean-up pods, so that a machine that is down does not block the uninstallation. */
@@ -131,7 +131,10 @@ public final class PodCommand {
                 : Optional.empty();
     }
 
-    /** Repeats a step until it is complete. If the time limit passes first, returns the reason why it still waits. */
+    /**
+     * Repeats a step until it is complete, and returns empty. If the time limit passes first, returns the reason why
+     * the step still waits. Throws after {@link #ERROR_DURATION_MAX} of I/O errors.
+     */
     private Optional<String> retryUntilDone(Step step, Duration limit) throws InterruptedException {
         long began = System.nanoTime();
         long lastWithoutError = began;

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan login}: verifies an access token and stores it. */
+/** {@code banyan login}: verifies an access token and stores it, or prints a password for the remote port. */
 @Command(
         name = "login",
         description = {

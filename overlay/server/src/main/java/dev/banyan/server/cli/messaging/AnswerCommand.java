@@ -42,6 +42,7 @@ import picocli.CommandLine.Parameters;
             "banyan answer free --within 2s -- sh -c 'df -h /var | tail -1'"
         })
 public final class AnswerCommand implements Runnable {
+    /** Bounds what is read from the program. The node also enforces {@code banyan.state.value-limit}. */
     private static final int RESPONSE_BYTES_MAX = 32 * 1024;
 
     private final Console console;

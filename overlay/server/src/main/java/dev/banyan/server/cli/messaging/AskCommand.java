@@ -126,7 +126,7 @@ public final class AskCommand implements Runnable {
         }
     }
 
-    /** Returns one line per member. If there are too many, groups members by text, the largest group first. */
+    /** Returns one line per member or, if {@code listing} shortens the list, per distinct text, most frequent first. */
     private static List<String> lines(SortedMap<String, String> byMember, String prefix, Listing listing) {
         List<String> lines = new ArrayList<>();
         if (!listing.shortens(byMember.size())) {

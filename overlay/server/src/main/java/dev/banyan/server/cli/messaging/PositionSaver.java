@@ -71,7 +71,7 @@ final class PositionSaver implements AutoCloseable {
         acknowledger.acknowledge(printed.lastReadAck().orElse(null), true);
     }
 
-    /** Ends the subscription early, after a termination signal or a gap. Does nothing if already closed. */
+    /** Ends the subscription early, after a termination signal or a gap. Does nothing if saving has stopped. */
     synchronized void endEarly(boolean hasDeliveryLimit) {
         if (isClosed) {
             return;

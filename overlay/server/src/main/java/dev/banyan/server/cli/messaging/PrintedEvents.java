@@ -10,8 +10,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of a durable subscription that have been printed but not acknowledged. An event that is still in the stdout
- * pipe is not acknowledged, because it is lost if the reader exits. Thread-safe, but only one thread may acknowledge at a time.
+ * The events of a durable subscription that have been printed, or processed by {@code --exec}, but not acknowledged. An
+ * event that is still in the stdout pipe is not acknowledged, because it is lost if the reader exits. Thread-safe, but
+ * only one thread may acknowledge at a time.
  */
 final class PrintedEvents {
     private static final long POLL_NANOS = 1_000_000;
@@ -37,7 +38,7 @@ final class PrintedEvents {
         printedBytes += line.codePointCount(0, line.length()) + 1L;
     }
 
-    /** Records that all lines of an event have been printed. */
+    /** Records that an event is processed. It counts as read once all lines recorded so far have left the pipe. */
     synchronized void recordEvent(String ack) {
         unread.add(new Event(printedBytes, ack));
     }

@@ -133,8 +133,8 @@ public final class PublishCommand implements Runnable {
         }
         Map<String, String> parameters = parameters();
         AdminClient client = node.client();
-        // Called only to print the members that match now. The node is sent the selector instead of the returned list,
-        // so that later label changes apply.
+        // Called only to check --to and --where, and to print the members that match now. The node is sent the selector
+        // instead of the returned list, so that later label changes apply.
         targets.members(console, client);
         PublishReport report = client.topics()
                 .publish(topic, path == null ? argumentOrStdin() : fileContent(path), parameters, this::printAck);

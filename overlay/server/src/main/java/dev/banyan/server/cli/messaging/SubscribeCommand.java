@@ -355,7 +355,7 @@ public final class SubscribeCommand implements Runnable {
         return parameters;
     }
 
-    /** Prints one event or runs {@code --exec} for it, and returns whether to read further events. */
+    /** Prints an event or runs {@code --exec} for it, unless it is a duplicate. Returns whether to read on. */
     private boolean handleEvent(PositionSaver saver, String line) throws IOException {
         TopicLine event = Json.read(line, TopicLine.class);
         lastEventNanos = System.nanoTime();

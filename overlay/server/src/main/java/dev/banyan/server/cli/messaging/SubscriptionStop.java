@@ -34,7 +34,7 @@ final class SubscriptionStop {
         signals.redirect(new FirstSignal(signals, System::nanoTime, this::onSignal));
     }
 
-    /** Sets the action that saves the position and ends the current connection. It must be idempotent. */
+    /** Sets the action that saves the position and ends the subscription. It must be idempotent. */
     void setEndAction(Runnable action) {
         endAction = action;
     }
@@ -74,8 +74,8 @@ final class SubscriptionStop {
     }
 
     /**
-     * Runs the {@code --exec} command for a message unless a signal has arrived. If the first signal arrives during the
-     * command, the handler waits for the command to finish.
+     * Runs the {@code --exec} command for a message or, after a signal, throws as {@link #throwIfRequested} does. If
+     * the first signal arrives during the command, the handler waits for the command to finish.
      */
     void runUnlessSignalled(Runnable command) {
         commandLock.lock();

@@ -57,7 +57,7 @@ import picocli.CommandLine.Option;
             "banyan node --config /etc/banyan/node.conf --check"
         })
 public final class NodeCommand implements Runnable, CustomLogLevels {
-    /** After a signal during startup, how long the node may take to finish starting, so that it can leave gracefully. */
+    /** How long after a signal a node may keep starting, in order to leave gracefully; then the process halts. */
     private static final Duration START_GRACE = Duration.ofSeconds(10);
 
     private final Console console;
@@ -117,7 +117,7 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
         this.afterStartGrace = afterStartGrace;
     }
 
-    /** Logs at info, and later at the configured level. Not called if {@code --log-level} was given. */
+    /** Logs at info until {@code banyan.log-level} has been read. Not called if {@code --log-level} was given. */
     @Override
     public void applyLogging() {
         usesConfiguredLogLevel = true;

@@ -20,10 +20,10 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * Notifies systemd when the node is ready, or why it is not. Does nothing unless the unit has {@code Type=notify}. Used by one thread; blocking.
  *
- * <p>A start fails if the node does not reach its cluster in time, so an active unit implies a connected node. A marker
- * file in the unit's runtime directory records the failure. The next start then waits longer before it fails, because
- * the node can serve its cache while it waits, even if its seeds are down. That wait is limited too, because commands
- * and other units may be waiting for the start.
+ * <p>A start fails if the node does not reach its cluster within {@code BANYAN_READY_TIMEOUT} (if set), so an active
+ * unit implies a connected node. A marker file in the unit's runtime directory records the failure. The next start then
+ * waits longer before it fails, because the node can serve its cache while it waits, even if its seeds are down. That
+ * wait is limited too, because commands and other units may be waiting for the start.
  */
 final class ReadinessNotifier {
     private static final String TIMEOUT_VARIABLE = "BANYAN_READY_TIMEOUT";
@@ -125,7 +125,7 @@ final class ReadinessNotifier {
         }
     }
 
-    /** Replaces control characters, because a newline in a peer's text could inject a second assignment. */
+    /** Replaces control characters, because a newline in a peer's text could add an assignment such as READY=1. */
     private static String statusLine(String text) {
         return "STATUS="
                 + text.substring(0, Math.min(text.length(), STATUS_CHARS_MAX)).replaceAll("\\p{Cc}+", " ");

@@ -1,5 +1,5 @@
 /**
- * Commands that set up, run, reconfigure and stop a node.
+ * Commands that set up, run, reconfigure and stop a node, and the commands {@code version} and {@code completion}.
  */
 @NullMarked
 package dev.banyan.server.cli.node;

@@ -50,10 +50,10 @@ public final class NodeOptions {
                     "Override a setting of CONFIG. Pass the overrides that the node was started with." + " Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
-    /** Whether the options select a local node despite an access token. Suggested commands must then select it too. */
+    /** Whether the options select a local node although BANYAN_TOKEN is set. Suggested commands must then do so too. */
     private boolean overridesToken;
 
-    /** Cached, so that a command uses only one connection and one session. */
+    /** The result of {@link #localOrRemoteClient}, cached so that a command uses one connection and one session. */
     private @Nullable AdminClient cachedClient;
 
     @Spec(Spec.Target.MIXEE)
@@ -199,7 +199,10 @@ public final class NodeOptions {
         return cachedClient != null && cachedClient.isRemote();
     }
 
-    /** Returns a client for the local node. Throws a {@link com.typesafe.config.ConfigException} if the configuration cannot be read. */
+    /**
+     * Returns a client for the local node. Throws a usage error if the user has an access token but no local node, and
+     * a {@link com.typesafe.config.ConfigException} if the configuration cannot be read.
+     */
     public AdminClient client() {
         refuseTokenOnlyUser();
         return localClient();
@@ -227,7 +230,7 @@ public final class NodeOptions {
         return new AdminClient(NodeAddress.find(config, overrides));
     }
 
-    /** Returns a client if the node is running. */
+    /** Returns a client for the local node, if that node is running. */
     public Optional<AdminClient> runningClient() {
         try {
             return Optional.of(localClient()).filter(AdminClient::isReachable);

@@ -93,7 +93,7 @@ public final class TargetOptions {
      * As {@link #otherMembers(Console, AdminClient)}, but returns {@code --to} combined with {@code --where}
      * instead of the matching names, so that the node also counts the matching members that are down.
      *
-     * @param withSelf whether the request includes the node itself
+     * @param withSelf whether the node itself counts as a match when the matches are checked and printed
      */
     public List<String> criteria(Console console, AdminClient client, boolean withSelf) {
         var _ = resolveAndPrint(to(), console, client, withSelf);

@@ -30,7 +30,7 @@ public final class Table {
         return this;
     }
 
-    /** Adds a column of names, which may be shortened. */
+    /** Adds a required column whose cells, such as names, paths or values, may be shortened in the middle. */
     public Table name(String heading) {
         columns.add(new Column(heading, Align.LEFT, 0, true));
         return this;

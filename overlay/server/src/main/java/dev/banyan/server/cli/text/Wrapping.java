@@ -58,7 +58,10 @@ public final class Wrapping {
         return lines;
     }
 
-    /** Shortens a name in the middle. More of its end is kept, since that often has a date or a number. */
+    /**
+     * Shortens a name in the middle to {@code length}, but not below {@link #NAME_LENGTH_MIN}. More of its end is kept,
+     * since that often has a date or a number.
+     */
     public static String shorten(String name, int length) {
         int lengthMax = Math.max(length, NAME_LENGTH_MIN);
         if (name.length() <= lengthMax) {

@@ -24,7 +24,7 @@ final class DryRunMonitor {
         this.json = json;
     }
 
-    /** @throws CommandFailedException if a recipient would not receive the file */
+    /** @throws CommandFailedException if the dry run fails, has no recipient, or a recipient would miss the file */
     void follow(AdminClient client, SendReport initial) {
         initial.notes().forEach(note -> console.note("banyan: " + note));
         StallDetector stallDetector = new StallDetector();

@@ -130,7 +130,7 @@ final class FileReception {
                     + " already exists; to replace it, repeat the command with --file " + ShellWord.of(fileName));
         }
         try {
-            // A received directory is a symbolic link to its current version, so move the link's target.
+            // A received directory is a symbolic link to its current version, so move that version, not the link.
             AtomicFile.at(target).moveFrom(staging.resolve(fileName).toRealPath());
             return target;
         } catch (IOException e) {

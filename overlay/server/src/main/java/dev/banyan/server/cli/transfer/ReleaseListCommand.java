@@ -117,7 +117,10 @@ public final class ReleaseListCommand implements Runnable {
         }
     }
 
-    /** Prints the members not on the most common version (all, in a tie), and non-senders that lack the directory. */
+    /**
+     * Prints the members whose current version is not the most common one; in a tie, prints the members of every
+     * version. Then prints the members that have no current version, except those that sent the directory.
+     */
     private void noteDifferences(String directory, ReleasesReport report) {
         Map<String, List<String>> membersByCurrentVersion = new TreeMap<>();
         Set<String> lacking = new TreeSet<>(report.members());

@@ -26,7 +26,7 @@ public final class TransferMonitor {
 
     /**
      * The initial poll interval, which is short so that quick transfers are reported promptly. Later intervals are
-     * longer by the elapsed time divided by {@link #POLL_DIVISOR}.
+     * longer by the elapsed time divided by {@link #POLL_DIVISOR}, up to {@link #POLL_INTERVAL_MAX}.
      */
     private static final long POLL_NANOS_MIN = 20_000_000;
 
@@ -70,7 +70,7 @@ public final class TransferMonitor {
     }
 
     /**
-     * Waits for the transfer and prints the result.
+     * Waits until the wait target is reached, and prints the result. With {@link WaitTarget#NONE}, does not wait.
      *
      * @throws CommandFailedException if fewer recipients succeed than required, or the time limit passes
      */
@@ -144,6 +144,7 @@ public final class TransferMonitor {
                 + "'";
     }
 
+    /** Polls with a progress display of its own. A signal ends the wait, but not the transfer. */
     private SendReport watch(AdminClient client, SendReport initial) {
         String interruptNote =
                 "the transfer continues; 'banyan transfer cancel " + initial.id() + node.asArguments() + "' stops it";
@@ -163,6 +164,7 @@ public final class TransferMonitor {
         });
     }
 
+    /** Polls until the wait target is reached or the timeout has passed, and returns the last report. */
     private SendReport watch(AdminClient client, SendReport initial, Progress progress) {
         StallDetector stall = new StallDetector();
         SendReport report = initial;

@@ -56,7 +56,7 @@ final class ClusterCheck {
                 nodeSettings.control().advertisedAddress(nodeSettings.control().port());
     }
 
-    /** @param isOwnPortFree whether the control port is free; if so, the probe also tests inbound connections */
+    /** @param isOwnPortFree whether the probe may bind the node's control port, and so test connections to that port */
     List<Finding> run(boolean isOwnPortFree) {
         List<String> seeds = new ArrayList<>(nodeSettings.seeds());
         boolean isSeed = seeds.remove(ownAddress);

@@ -179,7 +179,7 @@ public final class Doctor {
         }
     }
 
-    /** Checks that the node can listen on the host, and that the advertised host resolves. */
+    /** Returns whether the node can listen on the host and the advertised host resolves; if not, adds a problem. */
     private boolean checkHost(String section, ListenSettings listen) {
         try {
             InetAddress listenAddress = InetAddress.getByName(listen.host());

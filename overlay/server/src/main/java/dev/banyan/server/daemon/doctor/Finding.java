@@ -3,8 +3,10 @@ package dev.banyan.server.daemon.doctor;
 /**
  * A problem or a warning that {@link Doctor} reports.
  *
- * @param check the name of the check: configuration, host, port, directory, disk, files, congestion, platform, ownership, service, deployment, store, identity, certificate, signatures, security, issuer, clock, seeds, sites, reachability, relay, versions or node
- * @param problem true if it prevents the node from working; false for a warning
+ * @param check the name of the check: configuration, host, port, directory, disk, files, congestion, platform, mirror,
+ *     ownership, service, deployment, store, identity, certificate, signatures, security, issuer, clock, seeds, sites,
+ *     reachability, relay, versions or node
+ * @param problem true if the node, or one of its features, does not work as it should; false for a warning
  * @param text one line that states what is wrong, the offending value, and what to do about it
  */
 public record Finding(String check, boolean problem, String text) {

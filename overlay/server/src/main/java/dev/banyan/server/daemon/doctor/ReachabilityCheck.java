@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Reports whether a node is behind NAT, which of its traffic is relayed, and whether any member can act as a relay. */
 public final class ReachabilityCheck {
-    /** The {@link Finding#check} of the findings that even a healthy node may have. A missing relay uses another. */
+    /** The {@link Finding#check} of findings that even a healthy node may have. That of a missing relay is "relay". */
     public static final String NAME = "reachability";
 
     private static final int LISTED_PEERS_MAX = 8;

@@ -103,8 +103,8 @@ public final class ServiceCheck {
 
     /**
      * Whether the file belongs to another user, and its mode denies {@code access}. The user is assumed to be in the
-     * file's group, unless that group is root. A write test counts the group bits even then, because they may be an ACL
-     * mask.
+     * file's group, unless that group is root. A write test counts the group bits even for that group, because they
+     * may be an ACL mask.
      */
     private boolean isDenied(Path path, int access) {
         try {

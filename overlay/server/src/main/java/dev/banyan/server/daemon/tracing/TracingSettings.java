@@ -20,7 +20,7 @@ public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
 
     private static final Logger LOG = LoggerFactory.getLogger(TracingSettings.class);
 
-    /** Setting one of these enables tracing. */
+    /** Setting one of these enables tracing, unless the environment also selects gRPC. */
     private static final List<String> ENDPOINT_VARIABLES =
             List.of("OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT");
 

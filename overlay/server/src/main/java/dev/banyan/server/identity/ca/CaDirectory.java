@@ -82,7 +82,7 @@ public record CaDirectory(Path path) {
     /**
      * Issues a key and a certificate for a node.
      *
-     * @throws IOException if the files already exist or the CA cannot be read; the message is meant for the user
+     * @throws IOException if a file exists and may not be replaced, or the CA is unusable; the message is for the user
      */
     public Issued issue(Request request, Instant now) throws IOException {
         Path into = request.into();
@@ -153,7 +153,7 @@ public record CaDirectory(Path path) {
         return issued;
     }
 
-    /** Copies the CA and its revocations. Throws if the CA cannot issue certificates. */
+    /** Copies the CA and its revocations, replacing any CA in {@code other}. Throws if this CA may not sign. */
     public void copyTo(CaDirectory other) throws IOException {
         Signer signer = read().signer();
         CaChecks.requireCa(signer.certificate());

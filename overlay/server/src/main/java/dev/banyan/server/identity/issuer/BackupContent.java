@@ -23,7 +23,7 @@ import java.util.zip.GZIPOutputStream;
  * @param config the text of the node's configuration file
  * @param privateConfig whether that file was not world-readable
  * @param files the contents of the files, by path relative to the state directory
- * @param credentials the files that {@code banyan.security} names outside the identity directory, by setting
+ * @param credentials by setting, the text of each {@code banyan.security} file outside the identity directory
  */
 record BackupContent(
         long createdMillis,

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  *
  * @param keyId the ID of the machine's latest key
  * @param validFromMillis the start of validity of its latest certificate, in epoch milliseconds
- * @param token the ID of the token with which it joined; empty if its certificate was imported
+ * @param token the ID of the token with which it joined; empty if it obtained its certificate without a token
  * @param byName whether this machine, or an earlier one with the name, joined with a token that was made for exactly this name
  * @param declaration the link address that the node last reported, and the node names to which it grants permissions
  * @param first the certificate from which the machine's later ones descend by renewal

@@ -250,7 +250,7 @@ public final class Issuer {
             return ((JoinRules.Refuse) decision).response();
         }
         if (!token.listsExactly(name) && sameMachine.filter(this::isActive).isEmpty()) {
-            // A name is reserved if any node permits it as a sender. A damaged entry might do so, so fail on one.
+            // Fail if any entry is damaged, because that node might grant permissions to this name, and so reserve it.
             for (String other : damaged.keySet()) {
                 requireIntact(other);
             }
@@ -399,7 +399,10 @@ public final class Issuer {
         return chain;
     }
 
-    /** Deletes the join tokens of machines that any node has revoked, except kept tokens. Returns the deleted IDs. */
+    /**
+     * Deletes the join tokens of machines that any node has revoked, except kept tokens. A revocation that only
+     * replaces a machine does not count. Returns the deleted IDs.
+     */
     synchronized List<String> deleteTokensOfRevoked() throws IOException {
         List<String> deleted = new ArrayList<>();
         for (EnrolledNode node : nodes.values()) {

@@ -38,8 +38,8 @@ import java.util.regex.Pattern;
 
 /**
  * The directory {@code issuer} in a node's state directory; a node that has one is the issuer. Commands write {@code
- * tokens} and {@code kept}, while the running node writes {@code uses} and {@code nodes}, so neither needs a lock. All
- * methods block.
+ * tokens} and {@code kept}, while the running node writes {@code uses} and {@code nodes}, so neither needs a lock.
+ * Either may delete a token and its count of uses. All methods block.
  *
  * <pre>
  * ca.key, ca.pem, revocations.d/   a {@link CaDirectory}
@@ -58,7 +58,7 @@ public record IssuerDirectory(Path path) {
     private static final String SUFFIX = ".json";
     private static final Duration CA_LIFETIME = Duration.ofDays(3650);
 
-    /** An expired token is kept for this time, so that its holder is told that it has expired. */
+    /** An expired token remains for at least this time, so that its holder is told that it has expired. */
     private static final Duration EXPIRED_RETENTION = Duration.ofDays(7);
 
     private static final Pattern TOKEN_ID = Pattern.compile("[0-9a-f]{12}");
@@ -233,7 +233,7 @@ public record IssuerDirectory(Path path) {
 
     /**
      * Deletes the token with which a revoked node has joined, because the machine could reuse the token under another
-     * name. A token that is bound to a Kubernetes service account is kept, as it admits the pod only under the revoked
+     * name. A token that is bound to a Kubernetes service account remains, as it admits the pod only under the revoked
      * name. Returns whether a token was deleted.
      */
     public boolean deleteTokenOf(EnrolledNode node) throws IOException {
@@ -243,7 +243,7 @@ public record IssuerDirectory(Path path) {
                 && deleteToken(node.token());
     }
 
-    /** The number of machines that have joined with a token. */
+    /** The number of machines that have joined with this token. */
     public int uses(TokenEntry token) throws IOException {
         return read(file("uses", token.id()), Uses.class).map(Uses::count).orElse(0);
     }

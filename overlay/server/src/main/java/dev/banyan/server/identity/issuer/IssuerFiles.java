@@ -26,7 +26,7 @@ final class IssuerFiles {
 
     private IssuerFiles() {}
 
-    /** Returns file contents by relative path. For crash consistency, rereads directories until two passes agree. */
+    /** Returns file contents by relative path. As the node may be writing, rereads until two passes agree. */
     static SortedMap<String, String> snapshot(Path stateDirectory) throws IOException {
         SortedMap<String, String> last = read(stateDirectory, DIRECTORIES);
         for (int i = 0; i < READS_MAX; i++) {

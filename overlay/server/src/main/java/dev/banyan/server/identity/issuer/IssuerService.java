@@ -63,6 +63,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     /** A longer queue would be useless: clients would time out before their requests were handled. */
     private static final int QUEUED_MAX = 128;
 
+    /** The longest wait for the node's records after start-up, and the idle time after which the thread exits. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** The delay before the first {@link #cutOffExpired}, so that the issuer has received the records that were written while it was down. */
@@ -228,8 +229,9 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     }
 
     /**
-     * Does the periodic work. If the CA or the durable records have changed, deletes the tokens of revoked nodes, extends revocations and
-     * signs missing {@link Endorsements}. Also runs {@link #cutOffExpired} daily. A failure is logged once; the next call retries. Blocks.
+     * Does the periodic work. If the CA has changed, publishes the issuer's location again. If the CA or the durable
+     * records have changed, deletes the tokens of revoked nodes, extends revocations and signs missing {@link
+     * Endorsements}. Also runs {@link #cutOffExpired} daily. A failure is logged once; the next call retries. Blocks.
      */
     public synchronized void maintain() {
         NodeHost host = nodeHost;

@@ -13,7 +13,7 @@ final class RateLimit {
     private final int burst;
     private final long intervalNanos;
 
-    /** By key, the time at which its bucket is full again; least recently used first. */
+    /** By key, the time at which its bucket is full again; the key with the oldest last event is first. */
     private final Map<String, Long> fullAtNanos = new LinkedHashMap<>();
 
     /** Allows a burst of events, and then one per interval. */

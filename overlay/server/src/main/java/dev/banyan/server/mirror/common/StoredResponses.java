@@ -84,7 +84,7 @@ public final class StoredResponses {
         }
     }
 
-    /** Replaces the entry, unless it holds a later response. */
+    /** Stores the response to a request, unless a later response is already stored. */
     public void put(OriginRequest request, StoredResponse response, byte[] body) {
         write(request, keyOf(request), response, body);
     }

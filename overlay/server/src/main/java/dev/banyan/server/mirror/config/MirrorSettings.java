@@ -22,11 +22,11 @@ import org.slf4j.LoggerFactory;
  * @param port the port for clients that name the registry in each request, and for pushed images; 0 for none
  * @param registries the registries served on that port, by name
  * @param ports the registries that have a dedicated port, by port
- * @param withoutOrigin whether all cached images are served without authorization during a registry outage; tags then
- *     resolve to their last known digests
+ * @param withoutOrigin whether, during a registry outage, all cached images are served to the users who may read
+ *     private content, without the registry's authorization; tags then resolve to their last known digests
  * @param http the origins of the HTTP mirror, by port
  * @param pushedNames the registries, namespaces and repositories in which pushed images override the registry's
- * @param hostsDirectory containerd's {@code config_path}, whose certificates the node uses
+ * @param hostsDirectory containerd's {@code config_path}, in which the node reads certificates and updates its entries
  * @param publicMaxAge an image is served during an outage if it was found to be public within this time; zero for never
  * @param publicTags whether {@code publicMaxAge} also applies to tags, although any member can forge a tag's digest
  * @param users the local users, besides root and the node's user, who may read private content; {@code *} for all

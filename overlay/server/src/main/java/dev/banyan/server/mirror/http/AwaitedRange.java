@@ -70,7 +70,7 @@ final class AwaitedRange extends BlockInputStream {
         return 1;
     }
 
-    /** Waits up to one interval for the download to arrive. If it does, verifies and skips the returned lead bytes. */
+    /** Waits up to one interval for the range to arrive. If it does, verifies and skips the returned lead bytes. */
     private boolean awaitArrival() throws IOException {
         try {
             arrival.get(interval.toNanos(), TimeUnit.NANOSECONDS);

@@ -26,7 +26,7 @@ final class HubHeadCache {
 
     /**
      * Identifies the requests to which {@link #SIGNED_URL_REUSE} applies. That longer reuse does not delay a revocation
-     * of access, because a hub client starts each download with HEAD, to which it does not apply.
+     * of access, because a hub client starts each download with HEAD, and HEAD never gets the longer reuse.
      */
     enum RequestKind {
         HUB_CLIENT_HEAD,
@@ -45,7 +45,7 @@ final class HubHeadCache {
     private final LongSupplier nanoClock;
     private final Map<String, CachedHead> headsByKey = new LinkedHashMap<>();
 
-    /** @param lifetime how long any response is reused; may be zero */
+    /** @param lifetime how long a cached response is reused for every kind of request; may be zero */
     HubHeadCache(Duration lifetime, LongSupplier nanoClock) {
         this.lifetime = lifetime;
         this.nanoClock = nanoClock;

@@ -56,7 +56,8 @@ final class MirrorLinks {
     }
 
     /**
-     * Returns a link as an absolute URL, on the mirror if possible.
+     * Returns a link as an absolute URL, on the mirror if possible. A link is returned unchanged if it is only a
+     * fragment, has a login, or is not HTTP.
      *
      * @param host the {@code Host} field of the client's request
      */
@@ -69,7 +70,7 @@ final class MirrorLinks {
                 .orElse(link);
     }
 
-    /** Returns the URL at which the mirror serves {@code url}; empty unless that belongs to a configured origin. */
+    /** Returns the URL at which the mirror serves {@code url}; empty if it belongs to no configured origin. */
     Optional<String> mirrorUrlOf(String host, HttpUrl url) {
         for (Map.Entry<Integer, HttpUrl> entry : bases.entrySet()) {
             HttpUrl base = entry.getValue();

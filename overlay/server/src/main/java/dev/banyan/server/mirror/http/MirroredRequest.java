@@ -37,14 +37,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves one request to the HTTP mirror. First <i>probes</i> the origin: requests the first byte with the client's credentials and
- * preconditions, to obtain the response header. The group supplies the body if it has that same version; otherwise the request is relayed
- * to the origin. For a file on a Hugging Face hub, a HEAD request replaces the probe. If the origin is down, a stored
- * response (the <i>outage copy</i>) is served. Used by the handler's thread only.
+ * preconditions, to obtain the response header. The body of that version is then fetched through the group. If that is
+ * not possible or not worthwhile, the request is relayed to the origin. For a file on a Hugging Face hub, a HEAD
+ * request replaces the probe. If the origin is down, a stored response (the <i>outage copy</i>) is served. Used by the
+ * handler's thread only.
  */
 final class MirroredRequest {
     private static final Logger LOG = LoggerFactory.getLogger(MirroredRequest.class);
 
-    /** Smaller files are not worth a transfer in the group. */
+    /** A smaller file, except a hub's, is not worth a transfer in the group. A shorter range is not worth a probe. */
     private static final int SHARED_BYTES_MIN = 64 * 1024;
 
     /**
@@ -77,7 +78,7 @@ final class MirroredRequest {
     private final MirroredResponse response;
     private final Optional<OutageCopy> outageCopy;
 
-    /** Whether a hub has authorized the download, so that it needs no probe. */
+    /** Whether a hub's response to HEAD has authorized the download and given a cache key, so no probe is needed. */
     private boolean isHubFile;
 
     MirroredRequest(HttpExchange exchange, URI uri, HttpMirrorHandler mirror) {
@@ -143,7 +144,10 @@ final class MirroredRequest {
                 .orElse(true);
     }
 
-    /** False for a short range (as cheap as a probe) and for a package index (better relayed compressed). */
+    /**
+     * Only a GET is probed. A package index is not, because it is better relayed compressed. Nor is a short range,
+     * which is as cheap as a probe, unless the outage copy shows that the group has the file.
+     */
     private boolean isWorthProbing() {
         if (!exchange.method().equals("GET") || response.index().isPresent()) {
             return false;
@@ -157,8 +161,8 @@ final class MirroredRequest {
     }
 
     /**
-     * Returns the client's range fields, or else asks for gzip. Ranges and HEAD never use gzip: they must refer to the
-     * uncompressed file, which is what the group stores.
+     * Returns the client's range fields (except for a package index), or else asks for gzip if the client accepts it.
+     * Ranges and HEAD never use gzip: they must refer to the uncompressed file, which is what the group stores.
      */
     private Map<String, String> rangeOrGzipFields() {
         if (response.index().isEmpty() && exchange.header("Range").isPresent()) {

@@ -30,7 +30,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
     private static final List<String> FIELDS_STALE_AFTER_REWRITE =
             List.of("Content-Encoding", "Accept-Ranges", "X-Checksum-Sha1", "X-Checksum-Sha256", "X-Checksum-Md5");
 
-    /** Returns a mutable map of the client's preconditions, in terms of the origin's validators. */
+    /** Returns a mutable map of the client's cache directives and preconditions, with the origin's entity tags. */
     Map<String, String> conditions() {
         Map<String, String> conditions = MirroredHeaders.ofRequest(exchange, MirroredHeaders.CONDITIONAL_FIELDS);
         if (index.isPresent()) {
@@ -59,7 +59,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
                 .flatMap(text -> ByteRange.parse(text, bytes));
     }
 
-    /** Sends cached content from an offset on, or the part of it that the client's range selects. */
+    /** Sends the group's content from an offset on, or the part of it that the client's range selects. */
     void send(ResponseHead head, FetchedContent content, long offset) throws IOException {
         send(head, content, offset, UnaryOperator.identity());
     }
@@ -87,7 +87,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
     }
 
     /**
-     * Sends a body, which the caller closes.
+     * Sends the header and the body, which is rewritten if it is a package index. The caller closes the body.
      *
      * @param bytes the number of bytes to send, or {@link HttpExchange#UNKNOWN_LENGTH}
      */

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * give up long before a silent origin times out. Thread-safe.
  */
 final class OriginWait {
-    /** The wait after which a stored response may be served. Below the timeouts of huggingface_hub (10 s) and pip (15 s). */
+    /** The wait before a fresh stored response is served. Below huggingface_hub's timeout (10 s) and pip's (15 s). */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration TIMEOUT_IN_OUTAGE = Duration.ofSeconds(1);
@@ -49,7 +49,7 @@ final class OriginWait {
     private final AtomicLong responseCount = new AtomicLong();
     private volatile long lastSentNanos;
 
-    /** When a request last timed out or found the origin silent, unless the origin has responded since. */
+    /** When a request last timed out, failed slowly or found the origin silent; empty after any later response. */
     private volatile OptionalLong failedNanos = OptionalLong.empty();
 
     OriginWait(Executor threads) {

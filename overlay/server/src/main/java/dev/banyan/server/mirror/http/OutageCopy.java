@@ -37,7 +37,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     private static final Set<Integer> REQUEST_ERRORS = Set.of(
             Status.BAD_REQUEST, Status.METHOD_NOT_ALLOWED, Status.PRECONDITION_FAILED, Status.RANGE_NOT_SATISFIABLE);
 
-    /** An unchanged response is not written more often than this. */
+    /** An unchanged response with a shared body is rewritten only this often, unless it is about to expire. */
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     /** The query string with which Hugging Face's client lists a repository. */
@@ -65,7 +65,10 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         return readStored().filter(stored -> !stored.contentKey().isEmpty()).isPresent();
     }
 
-    /** Invalidates the stored response, unless {@code answer} confirms it or is inconclusive. Thread-safe. */
+    /**
+     * Withdraws the stored response, unless {@code answer} confirms it or is inconclusive. If this node has stored
+     * none, an answer that must not be stored still withdraws those of other members. Thread-safe.
+     */
     void invalidateIfOutdated(OriginResponse answer) {
         int status = answer.status();
         if (ResponseHead.isTransient(status) || REQUEST_ERRORS.contains(status)) {
@@ -108,7 +111,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
                 .ifPresent(update -> mirror.stored().put(request, update, new byte[0]));
     }
 
-    /** Returns the body of a relayed response, which is stored as it is read. */
+    /** Returns the body to relay. If the response may be stored, reading the whole body stores it. */
     InputStream storeWhileRelaying(OriginResponse answer, InputStream body) {
         // If only the closing of the connection ends the body, truncation cannot be detected.
         boolean hasFraming = answer.contentLength().isPresent()

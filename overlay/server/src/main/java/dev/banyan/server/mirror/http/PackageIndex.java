@@ -80,7 +80,7 @@ enum PackageIndex {
         return response.headerElements("Content-Type").stream().anyMatch(type -> type.contains(format));
     }
 
-    /** Copies the decoded body with translated links, and closes neither stream. */
+    /** Copies the decoded body with translated links or, for {@link #HUB}, without Xet hashes. Closes no stream. */
     void rewrite(
             ResponseHead response,
             InputStream body,

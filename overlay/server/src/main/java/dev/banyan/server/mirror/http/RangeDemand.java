@@ -20,7 +20,7 @@ final class RangeDemand {
 
     /**
      * A client wants the whole file once it has requested the first 1/16, or the first {@link #START_BYTES_MAX} bytes
-     * if that is less. Until then, the origin serves the client's ranges.
+     * if that is less. Until then, the origin serves the client's bounded ranges of a file that is not cached.
      */
     private static final int START_DIVISOR = 16;
 

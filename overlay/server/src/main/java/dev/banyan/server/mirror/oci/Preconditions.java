@@ -15,7 +15,7 @@ public final class Preconditions {
         return satisfiesIfMatch(exchange, digest) && !matchesIfNoneMatch(exchange, digest);
     }
 
-    /** Sets the ETag of a GET or HEAD response. If a precondition fails, sends 304 or 412 and returns true. */
+    /** Sets the ETag and digest headers for GET or HEAD. If a precondition fails, sends 304 or 412 and returns true. */
     public static boolean respondIfUnmet(Exchange exchange, String digest) throws IOException {
         exchange.responseHeaders().set("ETag", quoted(digest)).set("Docker-Content-Digest", digest);
         if (!satisfiesIfMatch(exchange, Optional.of(digest))) {

@@ -42,7 +42,7 @@ public record RegistryPath(String name, String kind, String reference) {
                 : Optional.empty();
     }
 
-    /** Whether the reference is a SHA-256 digest. */
+    /** Whether the reference is a SHA-256 digest. Unlike {@link #isDigest}, accepts capitals. */
     public boolean hasDigest() {
         return isDigest(reference.toLowerCase(Locale.ROOT));
     }

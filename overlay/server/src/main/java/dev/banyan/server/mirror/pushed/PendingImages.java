@@ -54,7 +54,7 @@ public final class PendingImages {
     private final MemberImages memberImages;
     private final Supplier<FetchRequests> fetchRequests;
 
-    /** The descriptors in recently read manifests, by the digest of the manifest. */
+    /** The descriptors in recently read manifests, by the manifest's digest, which is also their {@code image} here. */
     private final Map<String, List<Part>> partsByManifest =
             Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
                 @Override

@@ -30,7 +30,7 @@ public record PushedName(String repository, String reference) {
         return new PushedName(repository, name.reference());
     }
 
-    /** As {@link #parse}, but rejects a name with a digest. */
+    /** As {@link #parse}, but rejects a name with a digest, or with a tag that users may not push. */
     public static PushedName parseTag(String text) {
         PushedName name = parse(text);
         if (!isTag(name.reference())) {

@@ -207,7 +207,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                 || respondDamaged(repair);
     }
 
-    /** Sends a range. Returns false, and withholds its last bytes, if the whole stream does not have the expected digest. */
+    /** Sends a range. Withholds its end and returns false if the stream is truncated or has the wrong digest. */
     private boolean sendRange(InputStream in, ByteRange range, Optional<String> expectedDigest) throws IOException {
         MessageDigest digest = Sha256.create();
         InputStream source = expectedDigest.isPresent() ? new DigestInputStream(in, digest) : in;

@@ -93,7 +93,7 @@ record PushedReferrers(
         exchange.responseHeaders().set("Link", "<" + path + "?last=" + digest + query + ">; rel=\"next\"");
     }
 
-    /** Maps the digest of each possible referrer, also those that the fallback tag's index lists, to its image. */
+    /** Maps the digest of each possible referrer, including those in the fallback tag's index, to its image. */
     private SortedMap<String, ServedImage> candidates() throws IOException {
         SortedMap<String, ServedImage> candidates = new TreeMap<>();
         for (ServedImage image : images) {

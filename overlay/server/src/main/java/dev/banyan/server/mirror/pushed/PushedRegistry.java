@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
 public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     private static final Logger LOG = LoggerFactory.getLogger(PushedRegistry.class);
 
-    /** Responds and returns true if the request is for a pushed image. Otherwise sends nothing, and returns false. */
+    /**
+     * Responds and returns true if the request is for a pushed image, or names no registry and has a valid API path.
+     * Otherwise sends nothing, and returns false.
+     */
     public boolean serve(HttpExchange exchange, int port) throws IOException {
         Optional<String> registry = Optional.ofNullable(settings.ports().get(port))
                 .map(Registry::name)

@@ -34,7 +34,8 @@ final class AuthorizationCache {
      * Records a check that may still be running.
      *
      * @param request the blob's URL and the credentials
-     * @param bytes completes with the blob's size if the registry allows the request, and empty otherwise
+     * @param bytes completes with the blob's size if the registry allows the request; empty if it refuses or the fetch
+     *     fails
      */
     synchronized void add(String request, long startNanos, CompletableFuture<OptionalLong> bytes) {
         if (isEnabled()) {

@@ -26,13 +26,13 @@ import org.slf4j.LoggerFactory;
 final class BlobReader implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(BlobReader.class);
 
-    /** A range that starts at most this far beyond the downloaded bytes waits for the download. */
+    /** A range that ends with the blob waits for the download if it starts at most this far ahead of it. */
     private static final long WAIT_BYTES_MAX = 256 * 1024;
-    /** A range also waits if the download reaches it within this time at its current rate. */
+    /** Any range waits if, at the download's current rate, the bytes that it needs arrive within this time. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
     private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(200);
-    /** How often one response may be resumed from the registry. It is never resumed twice at the same position. */
+    /** How many times one response may be resumed from the registry, though never twice at the same position. */
     private static final int RESUMES_MAX = 8;
 
     private final Pull pull;

@@ -131,8 +131,9 @@ final class Failover {
     }
 
     /**
-     * Handles a redirect to a second registry that requires a token. That challenge is not relayed: the client would answer with the
-     * first registry's password, and the token would not be forwarded across the redirect.
+     * Handles a redirect to a second registry that requires a token: sends that redirect for a blob, and otherwise 502.
+     * The challenge is not relayed: the client would answer with the first registry's password, and the token would not
+     * be forwarded across the redirect.
      */
     private void handleForeignChallenge(URI target) throws IOException {
         String message = Challenge.redirectError(target) + "; mirror that registry instead";
@@ -183,9 +184,9 @@ final class Failover {
     }
 
     /**
-     * Whether to forward the client's request after the mirror's own request (often a HEAD) has failed. The client's
-     * request may still succeed, but forwarding it must not ignore a delay that the registry asked for, or make the
-     * client wait a second time for the timeout that the user set.
+     * Whether to forward the client's request after the mirror's own request (usually its access check) has failed. The
+     * client's request may still succeed, but forwarding it must not ignore a delay that the registry asked for, or
+     * make the client wait a second time for the timeout that the user set.
      */
     private static boolean isWorthForwarding(OriginException failure) {
         boolean isTimeout = failure.getCause() instanceof InterruptedIOException;

@@ -8,7 +8,7 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The mirrors' access to the group's cache. Thread-safe; the methods do not block. */
+/** The registry mirror's access to the group's cache. Thread-safe; the methods do not block. */
 interface GroupDownloads {
     /** Returns content after its origin has authorized the request; see {@link dev.banyan.overlay.Group#fetch}. */
     CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options);

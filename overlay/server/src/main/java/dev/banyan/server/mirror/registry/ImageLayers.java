@@ -38,7 +38,7 @@ final class ImageLayers {
      */
     private static final int CONSECUTIVE_MIN = 4;
 
-    /** Without read-ahead, a bundle starts when it is at most this many layers ahead of the client. */
+    /** Without read-ahead, no bundle starts while it is more than this many layers ahead of the client. */
     private static final int BUNDLE_LEAD_LAYERS = 12;
 
     /** A layer, with the size that its manifest states. */
@@ -59,7 +59,7 @@ final class ImageLayers {
         /** Each bundle's layer indexes, cleared when it starts. All nodes derive the same bundles from a manifest. */
         final Deque<BitSet> bundles = new ArrayDeque<>();
 
-        /** The configuration blob, which some clients request last. Empty once it has been read ahead. */
+        /** The configuration blob, which some clients request last. Empty if too large or already read ahead. */
         Optional<Layer> config = Optional.empty();
 
         private long lastBundleBytes;

@@ -111,8 +111,8 @@ final class PublicImages {
     }
 
     /**
-     * Records the registry's response to a client. For a request by digest, a successful response must come from
-     * {@link CheckedDownloads#checkAccess}.
+     * Records the registry's response to a client. For a request by digest, a successful response must prove read
+     * access: it must come from a GET or from {@link CheckedDownloads#checkAccess}.
      */
     void observe(OriginRequest request, OriginResponse response) {
         if (!isEnabled()

@@ -64,7 +64,7 @@ final class Pull {
         return registry().apiUrl(path + (query.isEmpty() ? "" : "?" + query));
     }
 
-    /** Limits each later wait until the response to the client has begun. If empty, only download timeouts apply. */
+    /** Limits each later wait, unless the response to the client has begun. If empty, only download timeouts apply. */
     void limitWait(Optional<Duration> limit) {
         waitLimit = limit;
     }

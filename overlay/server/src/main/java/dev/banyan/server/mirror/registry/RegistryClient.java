@@ -151,7 +151,7 @@ final class RegistryClient {
         return limitAndTrack(() -> fromGroup(() -> group.fetchOfLength(uri, options, bytes)));
     }
 
-    /** Like {@link #fetch}, for a blob of known size, without asking the registry for authorization. */
+    /** Like {@link #fetch}, for content of known size, without asking the registry for authorization. */
     CompletableFuture<FetchedContent> fetchAuthorized(URI uri, FetchOptions options, long bytes) {
         Representation blob = new Representation(
                 OptionalLong.of(bytes), options.digest().map(Representation.ByDigest::new), Optional.empty());

@@ -80,7 +80,7 @@ final class RegistrySession {
     /**
      * Sends a request, and repeats it with credentials if the registry asks for them.
      *
-     * @throws OverlayException if the registry does not grant access
+     * @throws OverlayException if the registry still responds with 401, or remains unavailable with a Retry-After
      */
     OriginResponse ask(URI uri, String method) throws OriginException {
         OriginResponse answer = askWithRetries(uri, method);

@@ -15,7 +15,7 @@ interface Resource {
     /**
      * Serves the resource from the group, after the registry has authorized this client.
      *
-     * @return false if nothing was sent because the resource cannot be shared
+     * @return false if nothing was sent, because this request or this resource is unsuitable for the group
      * @throws GroupException if the group cannot deliver it
      */
     default boolean serveFromGroup() throws IOException {
@@ -30,8 +30,8 @@ interface Resource {
     /**
      * Serves the resource without contacting the registry.
      *
-     * @return false if nothing was sent because the resource is not cached
-     * @throws GroupException if the group cannot deliver it
+     * @return false if nothing was sent, as for a tag without a known digest, or a resource that is never cached
+     * @throws GroupException if no member's cache delivers the content
      */
     default boolean serveCached() throws IOException {
         return false;

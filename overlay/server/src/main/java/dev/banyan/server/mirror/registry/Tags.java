@@ -32,7 +32,7 @@ record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>>
     /**
      * The manifest that a tag resolves to.
      *
-     * @param type the manifest's media type; empty if the registry sent none
+     * @param type the manifest's media type; empty if it is unknown
      */
     record Resolution(String digest, String type) {}
 
@@ -40,7 +40,7 @@ record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>>
         return "tag " + registry.apiUrl(tag.toString());
     }
 
-    /** Stores the registry's latest resolution of a tag. */
+    /** If enabled, stores the latest resolution of a tag. Also called for a digest, to keep its media type. */
     void remember(Registry registry, RegistryPath tag, Resolution resolution) {
         Optional<ContentCache> localCache = origins.contentCache();
         if (!isEnabled || localCache.isEmpty()) {

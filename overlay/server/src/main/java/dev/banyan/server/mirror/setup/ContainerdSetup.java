@@ -80,7 +80,10 @@ public final class ContainerdSetup {
         return Optional.empty();
     }
 
-    /** Regenerates the generated files that no longer match the operator's settings. Adds no registry. */
+    /**
+     * Regenerates the generated files that no longer match the operator's settings, or removes the mirror from them if
+     * it can no longer be added. Adds no registry.
+     */
     void refresh(MirrorSettings settings, Optional<Path> caFile) throws IOException {
         for (Map.Entry<Registry, Integer> entry : settings.containerdPorts().entrySet()) {
             Registry registry = entry.getKey();

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public record ContainerdStore(Path directory) implements StorageArea {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerdStore.class);
 
-    /** Offers the configured store to the group, and trusts the mirrored registries to authorize reads from it. */
+    /** Offers any configured store to the group. Lets the mirrored registries authorize reads of all stored blobs. */
     public static void share(MirrorSettings settings, FetchResources resources) {
         resources.trustRegistries(settings::isRegistryUrl);
         settings.contentStore().map(ContainerdStore::new).ifPresent(store -> {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * One folder of containerd's {@code config_path}, as it is and as it would be without Banyan. Comments in {@code
- * hosts.toml} record what Banyan added, so this record always changes atomically with the file. Once somebody edits a
+ * hosts.toml} state what Banyan added, so that this information changes atomically with the file. Once somebody edits a
  * file that Banyan created, the file counts as the operator's.
  *
  * @param text the content of {@code hosts.toml}; empty if there is no such file

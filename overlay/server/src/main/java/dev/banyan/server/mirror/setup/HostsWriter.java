@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /**
  * Changes the files below containerd's {@code config_path}, in such an order that pulls work after every step. An empty
  * folder would keep containerd from falling back to another one, such as {@code _default}, so folders are created and
- * removed by atomic renames. A CA file exists for as long as {@code hosts.toml} names it. Blocking; needs the {@link
- * HostsLock}.
+ * removed by atomic renames. A CA file exists for as long as {@code hosts.toml} names it. Blocking; the caller holds
+ * the {@link HostsLock}, except to create or remove the root.
  */
 record HostsWriter(Path root, AtomicFile.Opener opener) {
     /** The directory in which a folder is prepared or deleted. No registry can have this name. */

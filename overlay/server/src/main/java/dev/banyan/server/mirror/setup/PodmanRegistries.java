@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * matching prefix applies to an image. If several files have an entry for one prefix, the last file's entry replaces
  * the others completely.
  *
- * @param files the drop-in files, in the order in which they apply
+ * @param files the drop-in files in {@code directory}, in the order in which they apply
  * @param entries the effective entries of all files, by prefix
  */
 record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entry> entries) {

@@ -19,11 +19,11 @@ public final class RuntimeSurvey {
     public enum Kind {
         /** A runtime pulls from a registry through the mirror. */
         USES,
-        /** A runtime pulls directly. */
+        /** A runtime bypasses the mirror, or may do so in some of its versions. */
         BYPASSES,
         /** The runtime is meant to use the mirror, but is misconfigured. */
         BROKEN,
-        /** The configuration is unreadable, its effect is uncertain, or containerd's layers cannot be shared. */
+        /** The configuration is unreadable, its effect is uncertain, or images or layers might not be shared. */
         UNKNOWN
     }
 
@@ -49,7 +49,9 @@ public final class RuntimeSurvey {
         this.root = root;
     }
 
-    /** Examines the machine whose file system starts at {@code root}. Returns an empty list if no runtime is found. */
+    /**
+     * Examines the machine whose file system starts at {@code root}. Skips a runtime that is absent and unconfigured.
+     */
     public static List<Observation> examineAll(MirrorSettings settings, Path root) {
         RuntimeSurvey survey = new RuntimeSurvey(settings, root);
         survey.examine("Docker", survey::examineDocker);
@@ -60,7 +62,7 @@ public final class RuntimeSurvey {
         return List.copyOf(survey.observations);
     }
 
-    /** Returns a warning if containerd's configuration shows that it does not read this hosts directory. */
+    /** Returns a warning if containerd's configuration is unreadable, or does not name this hosts directory first. */
     public static Optional<String> warningIfUnused(Path directory, Path root) {
         Path file = root.resolve(CONTAINERD_CONFIG);
         try {

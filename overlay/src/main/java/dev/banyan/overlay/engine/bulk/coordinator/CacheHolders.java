@@ -38,7 +38,7 @@ final class CacheHolders {
         holders.remove(key);
     }
 
-    /** Removes a member that has evicted the content. */
+    /** Removes a member that has evicted the content, or has failed to store it. */
     void remove(TransferRecord transfer, NodeId member) {
         holdersBySite(transfer).ifPresent(bySite -> bySite.values().remove(member));
     }
@@ -49,7 +49,7 @@ final class CacheHolders {
 
     /**
      * For each site that already has a participant, adds that site's holder to the participants. Skips the source's
-     * site, and holders with no slots for children, because such members do not relay data.
+     * site, and holders that may have no children, because such members do not relay data.
      *
      * @param roster all members in the root's tree
      */

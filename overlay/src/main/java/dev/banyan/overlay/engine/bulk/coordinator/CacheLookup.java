@@ -40,8 +40,8 @@ final class CacheLookup {
     private static final Duration NEARER_HOLDER_TIMEOUT = Duration.ofMillis(750);
 
     /**
-     * The time after which a lookup for a bundle returns a result without a holder. Downloading the bundle is permitted
-     * only if every member has responded that it has none of the parts.
+     * Replaces {@link #NEW_CONTENT_TIMEOUT} for an authorized claim, and applies to every bundle. Downloading a bundle
+     * is permitted only if every member has responded that it has none of the parts.
      */
     private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -216,7 +216,7 @@ final class CacheLookup {
     }
 
     /**
-     * Records a cache holder, and forwards the report to the parent unless the result is false.
+     * Tries to record a cache holder and, if that succeeds, forwards the report to the parent.
      *
      * @param via the child that reported the holder; null if the holder is this node
      * @param site the holder's site according to the root's member list

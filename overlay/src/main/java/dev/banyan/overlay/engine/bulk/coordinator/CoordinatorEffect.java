@@ -49,7 +49,7 @@ public sealed interface CoordinatorEffect {
      */
     record MakePlan(TransferId id, PlanJob job) implements HostEffect {}
 
-    /** Passes each stripe's parent to {@code TransferCore#planned}. An element is empty if the plan names none. */
+    /** Passes each stripe's parent to {@link TransferCore#setPlannedParents}; empty where the plan names none. */
     record SetPlannedParents(TransferId id, List<Optional<NodeId>> parents) implements HostEffect {
         public SetPlannedParents {
             parents = List.copyOf(parents);
@@ -116,7 +116,7 @@ public sealed interface CoordinatorEffect {
 
     /**
      * Searches this node's cache for content that a member needs. The shell responds with {@link
-     * TransferCoordinator#cacheSearched}.
+     * TransferCoordinator#cacheSearched} or {@link TransferCoordinator#noBundlePartsFound}.
      *
      * @param isAuthorized whether a client has proved its right to read the content; see {@link
      *     TransferCoordinator#authorize}

@@ -16,10 +16,10 @@ import java.time.Duration;
  * @param returnedKeep how long a member that was evicted from the roster still counts as receiving the file after
  *     each progress report from it; above {@code progressInterval}
  * @param lostPatience how long a member that has lost its path to the root, but may still be running, is waited for
- *     before it counts as gone; not negative
+ *     before it counts as gone; also bounds the waits for joining members and for a split tree to merge; not negative
  * @param resultInterval how long results are batched before they are forwarded; positive
  * @param progressInterval how often a node reports its progress; positive
- * @param resultsPerMessage maximum number of results in one message
+ * @param resultsPerMessage maximum number of results in one message; also bounds its seats, routes or members
  * @param redialMin delay before the first redial of a bulk link; doubled for each further redial
  * @param redialMax maximum delay before a redial
  * @param planInterval minimum time between two plans of one transfer; positive

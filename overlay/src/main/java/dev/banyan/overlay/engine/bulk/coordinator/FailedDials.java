@@ -28,7 +28,9 @@ final class FailedDials {
     /** The expiry time of each failure, by dialling member and then by peer, oldest first. */
     private final Map<NodeId, Map<NodeId, Long>> failures = new TreeMap<>();
 
-    /** The members that had reached no peer except their tree neighbours when they reported their latest failure. */
+    /**
+     * The members that had reached no peer except their tree neighbours at their latest report, which was a failure.
+     */
     private final Set<NodeId> isolated = new TreeSet<>();
 
     /**

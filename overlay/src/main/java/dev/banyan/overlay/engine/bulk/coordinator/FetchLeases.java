@@ -39,12 +39,15 @@ final class FetchLeases {
     /**
      * The time without progress after which a download loses its lease. This timeout matters only for a member that
      * hangs, because the root detects a dead member much sooner. It is long because members on a busy machine are
-     * silent for seconds, and a second download would add to the load.
+     * silent for seconds, and a second download would add to the load. {@link CacheLookup} also uses it as the timeout
+     * for responses.
      */
     static final Duration STALL_TIMEOUT = Duration.ofSeconds(6);
     /**
      * If an offer of the content exists, a member sends a claim only after it has received no data for this long. The
-     * claim alone does not end the current lease: see {@link #STALL_TIMEOUT} and {@link #SLOW_OFFER_TIMEOUT}.
+     * claim alone does not end the current lease: see {@link #STALL_TIMEOUT} and {@link #SLOW_OFFER_TIMEOUT}. Also the
+     * minimum time between probes of the origin, and the delay before a former leaseholder joins its successor's
+     * transfer.
      */
     private static final Duration CLAIM_DELAY = Duration.ofSeconds(2);
 
@@ -126,7 +129,7 @@ final class FetchLeases {
     /**
      * A leased download.
      *
-     * @param complete whether the leaseholder has reported the download as complete
+     * @param complete whether the leaseholder has reported the download as complete, or has returned the lease
      * @param holderLeases one entry for each of the latest consecutive leases that went to cache holders: the claimant
      *     on whose behalf that lease was granted
      */

@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Delays this node's departure until each transfer's source has acknowledged this node's result, or a timeout expires. */
+/** Delays this node's departure until the sources have acknowledged its final results, or a timeout expires. */
 final class GracefulLeave {
     private final KnownTransfers transfers;
     private final long timeoutNanos;

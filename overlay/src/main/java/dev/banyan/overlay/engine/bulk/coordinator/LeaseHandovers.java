@@ -86,7 +86,7 @@ final class LeaseHandovers {
 
     private final KnownTransfers transfers;
     private final AccessReports accessReports;
-    /** This node's leases, by cache key; at most one for each known download. */
+    /** The leases that this node holds or has been offered, by cache key; at most one for each known download. */
     private final TreeMap<String, Lease> leases = new TreeMap<>();
 
     /** The bytes sent for all transfers together, because they share the uplink. */

@@ -10,8 +10,9 @@ import java.util.function.Predicate;
 
 /**
  * Detects, at the source of a transfer, recipients that cannot connect to any member that has the content. Applies to
- * transfers that are addressed to selected members. Such a transfer cannot fall back to links between tree neighbours,
- * because those neighbours may not take part. Without this timeout, the source would wait for such recipients forever.
+ * transfers, except downloads, that address only some members. Such a transfer cannot fall back to links between tree
+ * neighbours, because those neighbours may not take part. Without this timeout, the source would wait for such
+ * recipients forever.
  *
  * <p>The timer runs while the source has no link to an unfinished recipient and no member's result changes. These
  * conditions also hold while recipients unpack content or search their old files for reusable chunks. When the timer

@@ -181,9 +181,9 @@ final class MemberTracker {
     }
 
     /**
-     * Returns the latest time at which this root's tree was under repair. That is the current time while any member is
-     * disconnected, and otherwise the time at which a member last reattached. It is {@link Long#MIN_VALUE} if no member
-     * has ever had to reattach.
+     * Returns the latest time at which this root's tree was under repair. That is the current time while {@link
+     * #disconnected} lists any member, and otherwise the time at which a member last reattached. It is {@link
+     * Long#MIN_VALUE} if no member has ever had to reattach.
      */
     long lastRepairNanos() {
         return disconnected.isEmpty() ? lastRepairNanos : nowNanos;
@@ -408,13 +408,13 @@ final class MemberTracker {
         transfers.allForUpdate().forEach(transfer -> transfer.setSourceInGroup(true, nowNanos));
     }
 
-    /** On the root, adds the recipients of a new transfer to its results. */
+    /** On the root, adds a new transfer's recipients to its results. Called again once a selection is complete. */
     void transferBegan(TransferRecord transfer) {
         NavigableMap<NodeId, RosterMember> roster = members;
         if (roster != null) {
             NodeId source = transfer.header.source();
             failedDials.expire(nowNanos);
-            // If members receive the content only on request (see joined()), only the source is added here.
+            // If members receive the content only on request (see recipientsJoined), only the source is added here.
             NavigableMap<NodeId, RosterMember> candidates =
                     transfer.header.kind().distribution().namesRecipients()
                             ? roster

@@ -131,7 +131,9 @@ final class NeighbourMessages {
             }
         }
 
-        /** Returns the fault of an invalid announcement, as text to append to "announced by NODE"; empty if it is valid. */
+        /**
+         * Returns why an announcement is invalid or over quota, as text to append to "announced by NODE"; else empty.
+         */
         private Optional<String> findFault(TransferMessage.Announce message) {
             TransferHeader header = message.header();
             Optional<InlineContent> content = message.content();

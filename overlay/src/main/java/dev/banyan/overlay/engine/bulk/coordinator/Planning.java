@@ -22,11 +22,11 @@ import java.util.function.Consumer;
  * follows the newest plan. A plan is only a hint: if a part is lost or invalid, the previous plan, if any, stays in
  * force.
  *
- * <p>In two cases, each member receives only its own route instead of the whole plan: (1) the plan is large and all
- * members support {@link RouteDistribution}; (2) the transfer is addressed to a selection.
+ * <p>In two cases, each member receives only its own route instead of the whole plan: if the plan is large, and if the
+ * transfer is addressed to a selection. See {@link RouteDistribution}.
  */
 final class Planning {
-    /** A plan with more seats than this, about 4 KiB, is divided into routes if all members support routes. */
+    /** A plan with more seats than this, about 4 KiB, is divided into routes. */
     private static final int UNDIVIDED_PLAN_SEATS_MAX = 48;
 
     private final Neighbourhood neighbourhood;

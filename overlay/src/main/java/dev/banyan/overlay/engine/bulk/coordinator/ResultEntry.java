@@ -16,7 +16,7 @@ import dev.banyan.tree.protocol.NodeId;
  * ({@link LinkTimeout}), any report with a higher version replaces the failure.
  *
  * @param version the sequence number of the member's own report of its progress or result; 0 for any other entry, such
- *     as one in which the root of the tree declares the member gone
+ *     as one in which the root declares the member gone. A {@link LinkTimeout} failure reuses the last report's number
  */
 public record ResultEntry(NodeId node, long version, MemberState state) {
     private static final int CHARS_PER_SIZE_UNIT = 50;
@@ -28,7 +28,7 @@ public record ResultEntry(NodeId node, long version, MemberState state) {
         }
     }
 
-    /** Whether the member itself has reported this entry. */
+    /** Whether this is the member's own report, or a {@link LinkTimeout} failure that replaces that report. */
     public boolean ownReport() {
         return version > 0;
     }

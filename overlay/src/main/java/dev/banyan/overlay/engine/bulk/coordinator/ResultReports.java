@@ -114,7 +114,7 @@ final class ResultReports {
         ownState = new MemberState.Receiving(0);
     }
 
-    /** Stops reporting, because this node has evicted the content from its cache. */
+    /** Stops reporting, because this node has evicted the content from its cache, or has failed to store it. */
     void stopReporting() {
         takesPart = false;
         hasUnreportedState = false;
@@ -140,7 +140,7 @@ final class ResultReports {
 
     /**
      * Enables progress sums, and lengthens the interval between reports, if the transfer has at least twice {@link
-     * #REPORTS_PER_INTERVAL} members. Call only if all members run a release that supports progress sums.
+     * #REPORTS_PER_INTERVAL} members.
      */
     void enableSumsIfLarge(int members) {
         int intervals = Math.min(INTERVALS_PER_REPORT_MAX, members / REPORTS_PER_INTERVAL);

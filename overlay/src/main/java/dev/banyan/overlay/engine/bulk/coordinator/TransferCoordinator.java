@@ -222,8 +222,8 @@ public final class TransferCoordinator {
     }
 
     /**
-     * Records the rates at which this node has received and sent a transfer, unless this node is {@linkplain #setStarved
-     * short of CPU time}.
+     * Records the rates at which this node has received and sent a transfer, unless this node is {@linkplain
+     * #setStarved short of CPU time}. In either case, a slow download may offer its lease to a recipient.
      *
      * @param busy whether the transfer had to wait for a CPU during the measurement. If so, the rates count only as a
      *     lower bound of the network's rates.

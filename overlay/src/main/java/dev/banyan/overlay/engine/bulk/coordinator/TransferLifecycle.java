@@ -244,7 +244,7 @@ final class TransferLifecycle {
         return transfer;
     }
 
-    /** Joins a shared download, because a client of this node has requested the content. */
+    /** Joins a download as a recipient, because a local client wants the content or the root has chosen this node. */
     void joinDownload(TransferRecord transfer) {
         transfer.becomeRecipient();
         startLate(transfer, transfer.header);
@@ -252,7 +252,7 @@ final class TransferLifecycle {
     }
 
     /**
-     * Starts the transfer here because the root has chosen this node, a non-recipient, as a relay. If the transfer is a shared
+     * Starts the transfer here because the root has chosen this node, a non-recipient, as a relay. If the transfer is a
      * download, the node joins like any recipient and caches the content, since its own clients might request it later.
      */
     void joinAsRelay(TransferRecord transfer) {
@@ -314,7 +314,7 @@ final class TransferLifecycle {
         }
     }
 
-    /** Records members that have joined a shared download, and forwards the new ones toward the root. */
+    /** Records members that have joined a download, and forwards the new ones toward the root. */
     void onMembersJoined(TransferRecord transfer, List<NodeId> recipients) {
         List<NodeId> added = recipients.stream()
                 .filter(recipient ->
@@ -341,7 +341,7 @@ final class TransferLifecycle {
         }
     }
 
-    /** Records members that have left a shared download, and notifies the root. */
+    /** Records members that have left a download, and notifies the root. */
     void onMembersLeft(TransferRecord transfer, List<NodeId> recipients) {
         List<NodeId> removed =
                 recipients.stream().filter(transfer.joinedMembers::remove).toList();
@@ -352,7 +352,7 @@ final class TransferLifecycle {
         }
     }
 
-    /** Tells a new parent which members in this node's subtree have joined the shared download. */
+    /** Tells a new parent which members in this node's subtree have joined the download. */
     void sendJoined(TransferRecord transfer, NodeId parent) {
         inBatches(
                 transfer.joinedMembers,
@@ -440,7 +440,7 @@ final class TransferLifecycle {
         }
         TransferRecord transfer = transfers.end(message);
         if (transfer != null) {
-            // If another member has ended this node's shared download, that member has taken it over. The partial copy
+            // If another member has ended this node's download, that member has taken it over. The partial copy
             // is kept, so that this node's clients can continue to wait for the content.
             boolean isTakenOver = sender != null && transfer.isSource && transfer.header.isOpen();
             emitEnd(transfer, message.reason(), message.sourceGone() || isTakenOver, message.cause());

@@ -24,7 +24,7 @@ public sealed interface TransferMessage {
      *
      * @param sourceBelow whether the sender is the source or has it in its subtree, so that results must go to the
      *     sender
-     * @param complete whether the sender has the whole file; two complete neighbours need no bulk link
+     * @param complete whether the sender is the source or has the whole file; two complete neighbours need no bulk link
      * @param limit the newest rate limit that the sender knows
      * @param content the content of a small file, if the {@link InlineBudget} allows it; absent in repeated
      *     announcements and in those sent for a new tree link
@@ -68,7 +68,7 @@ public sealed interface TransferMessage {
     /**
      * Ends a transfer.
      *
-     * @param sourceGone true if the transfer ends only because its source has been missing from the tree for too long.
+     * @param sourceGone true if the root ends the transfer on behalf of a source that is missing from the tree.
      *     The source rejects such a message, and so does a node that reaches the source through a neighbour other than
      *     the sender. A new announcement restarts the transfer. False if the transfer has ended permanently for the
      *     whole group.
@@ -116,8 +116,7 @@ public sealed interface TransferMessage {
 
     /**
      * The routes of some members, sent from the root toward those members. A message without routes only notifies a
-     * neighbour of the version of the plan. This message is used only while all members run a Banyan release that
-     * supports routes.
+     * neighbour of the version of the plan.
      *
      * @param seatCount the number of members in the whole plan
      * @param distributing whether the root is sending all members their routes, so that the members need not send
@@ -169,8 +168,7 @@ public sealed interface TransferMessage {
     }
 
     /**
-     * The source's signature of a transfer. Once the signature exists, this message follows each announcement. Sent
-     * only on links with protocol version 5 or later.
+     * The source's signature of a transfer. Once the signature exists, this message follows each announcement.
      */
     record Signed(TransferId id, TransferSignature signature) implements TransferMessage {}
 
@@ -191,7 +189,7 @@ public sealed interface TransferMessage {
         }
     }
 
-    /** Notifies the root that these members have joined a shared download, so that it includes them in its plans. */
+    /** Notifies the root that these members have joined a download, so that it includes them in its plans. */
     record RecipientsJoined(TransferId id, List<NodeId> members) implements TransferMessage {
         public RecipientsJoined {
             members = List.copyOf(members);
@@ -199,7 +197,7 @@ public sealed interface TransferMessage {
     }
 
     /**
-     * Notifies the root that these members have evicted or failed to store the content of a shared download, so that it
+     * Notifies the root that these members have evicted or failed to store the content of a download, so that it
      * removes them from its plans.
      */
     record RecipientsLeft(TransferId id, List<NodeId> members) implements TransferMessage {
@@ -278,7 +276,7 @@ public sealed interface TransferMessage {
 
     /**
      * Answers {@link ContentSought}. It reports to the parent that the members of the sender's subtree have searched
-     * their caches and have sent their {@link ContentKept} messages.
+     * their caches and have sent their {@link ContentKept} messages, or have missed their deadline.
      *
      * @param lacksAllParts true if no member of the subtree has any part of the queried bundle; otherwise absent
      */

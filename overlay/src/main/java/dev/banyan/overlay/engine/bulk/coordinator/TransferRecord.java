@@ -48,7 +48,7 @@ final class TransferRecord {
      * and children that cannot dial this node.
      */
     final TreeMap<NodeId, String> plannedPeers = new TreeMap<>();
-    /** The current upstream of each stripe: the planned parent or its backup. */
+    /** The current upstream of each stripe: the planned parent or its backup; empty if neither can be used. */
     List<Optional<NodeId>> upstreams = List.of();
     /** Whether this node has begun to pull, and therefore also dials its pull peers. */
     boolean isPulling;
@@ -59,9 +59,9 @@ final class TransferRecord {
      */
     List<Routing.Peer> pullPeers = List.of();
 
-    /** Planned peers that were unreachable at the last attempt. */
+    /** The peers that {@link Upstreams#markLost} has marked, each until a link to it opens or a plan omits it. */
     final TreeSet<NodeId> unreachablePlannedPeers = new TreeSet<>();
-    /** Members of the plan to which a bulk link has been open. */
+    /** The peers to which a bulk link has been open. Once there is a plan, only peers that it names are kept. */
     final TreeSet<NodeId> reachedPeers = new TreeSet<>();
 
     /** The number of open bulk links, by peer. */
@@ -71,8 +71,8 @@ final class TransferRecord {
     final TreeMap<NodeId, Integer> failedDials = new TreeMap<>();
 
     /**
-     * Peers that have sent corrupt data. This node does not use them as planned upstreams. If such a peer is also a
-     * tree neighbour, it is asked for chunks only as a last resort.
+     * Peers that have sent corrupt data or violated the protocol. They are not used as planned upstreams or pull peers.
+     * If such a peer is also a tree neighbour, it is asked for chunks only as a last resort.
      */
     final TreeSet<NodeId> avoidedUpstreams = new TreeSet<>();
     /** The dial state of each peer that this node dials, whether tree neighbour or planned peer. */
@@ -119,7 +119,7 @@ final class TransferRecord {
     @Nullable
     PlanParts arrivingPlan;
 
-    /** The transfer's rates in the last measurement window, which ended at {@link #measuredNanos}. */
+    /** The transfer's rates in the last usable measurement window, which ended at {@link #measuredNanos}. */
     AccessRate measuredRate = AccessRate.UNKNOWN;
 
     long measuredNanos;
@@ -177,7 +177,7 @@ final class TransferRecord {
      */
     private long completedNanos = TreeProtocol.NEVER;
 
-    /** At the source: when the offer ends. Elsewhere: when {@code orphan-keep} expires for an absent source. */
+    /** At the source: when the offer ends. At the root: when {@code orphan-keep} expires for an absent source. */
     private long endNanos = TreeProtocol.NEVER;
     /**
      * At the root: the time from which the source counts as gone. A member that is leaving the group waits for the
@@ -490,7 +490,7 @@ final class TransferRecord {
         });
     }
 
-    /** Whether this node and the peer have a link because they are tree neighbours, whatever the plan says. */
+    /** Whether being tree neighbours entitles this node and the peer to a bulk link, whatever the plan says. */
     private boolean isLinkedAsNeighbour(NodeId peer) {
         return !header.isOpen()
                 && !header.recipients().isSelection()

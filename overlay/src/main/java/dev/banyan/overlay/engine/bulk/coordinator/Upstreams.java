@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * Uses a transfer's plan to choose this node's upstreams and the peers that it dials. A planned
- * parent that is unreachable is <em>lost</em>, and is replaced by a backup from the plan.
+ * parent is <em>lost</em> if a dial or link to it has failed, and is then replaced by a backup from the plan.
  */
 final class Upstreams {
     private final Neighbourhood neighbourhood;
@@ -63,8 +63,8 @@ final class Upstreams {
     }
 
     /**
-     * Marks an unreachable peer as lost, and chooses a replacement. At the source, this applies only to a peer that the
-     * source dials. At other nodes, it applies only to an upstream.
+     * Marks a peer as lost after a failed dial or link, and chooses a replacement. At the source, this applies only to
+     * a peer that the source dials. At other nodes, it applies only to an upstream.
      */
     void markLost(TransferRecord transfer, NodeId peer, long nowNanos) {
         boolean planned = transfer.isSource
@@ -95,9 +95,9 @@ final class Upstreams {
     }
 
     /**
-     * Excludes a peer that has sent corrupt data from the upstreams for the rest of the transfer. The source is exempt
-     * because it has no backup: the source is dialled again until the chunk arrives intact or this node's transfer
-     * fails.
+     * Excludes a peer from the upstreams for the rest of the transfer, after corrupt data or a protocol violation. The
+     * source is exempt because it has no backup: the source is dialled again until the chunk arrives intact or this
+     * node's transfer fails.
      */
     void banUpstream(TransferRecord transfer, NodeId peer, long nowNanos) {
         if (!peer.equals(transfer.header.source()) && transfer.avoidedUpstreams.add(peer)) {

@@ -11,8 +11,8 @@ import java.util.Optional;
 /**
  * Detects whether another program has modified a partial copy, without reading the copy back, which would double the
  * disk I/O. The file's change time (ctime) reveals a modification between two of this node's writes, and its size
- * reveals a truncation. Neither reveals a modification during a write, so the file is also made read-only once this
- * node has opened it. Blocking and thread-safe.
+ * reveals a truncation. Neither reveals a modification during a write, so callers also protect a large file with {@link
+ * #setReadOnly}. Blocking and thread-safe.
  */
 public final class ChangeWatch {
     private final Path path;

@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * Writes a large file with direct I/O, which costs a fraction of the CPU time of buffered writes, and evicts nothing
  * from the page cache. Small writes, partial blocks and the first {@link #CACHED_BYTES} of the file go through the
  * ordinary channel, as does everything on a file system that refuses direct I/O or whose blocks exceed {@code
- * ALIGNMENT} (NFS, ZFS). Syncing that channel makes both kinds of write durable. Content that {@linkplain
- * #displacesCache would displace the cache} is also read directly.
+ * ALIGNMENT} (NFS, ZFS). Syncing that channel makes both kinds of write durable. Reads are direct after the
+ * first direct write, and with {@link #openForReading}, which is for content that {@linkplain #displacesCache would
+ * displace the cache}.
  *
  * <p>Blocking and thread-safe. Writes run one at a time, because a buffered and a direct write must not touch the same
  * page of the cache at the same time.

@@ -114,14 +114,14 @@ public final class DiskPool implements AutoCloseable {
         return closed;
     }
 
-    /** The number of this node's queued and running tasks. */
+    /** The number of this node's queued and running tasks, including those of the pool for small content. */
     public int pendingTasks() {
         return tasksMax
                 - taskPermits.availablePermits()
                 + (smallContentPool == null ? 0 : smallContentPool.pendingTasks());
     }
 
-    /** The number of tasks refused since the pool was created. */
+    /** The number of tasks refused so far. Unlike {@link #pendingTasks}, it omits the pool for small content. */
     public long refusedTasks() {
         return refused.sum();
     }

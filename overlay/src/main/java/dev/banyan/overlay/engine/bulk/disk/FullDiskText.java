@@ -22,7 +22,7 @@ final class FullDiskText {
 
     private FullDiskText() {}
 
-    /** Whether the message reports a full disk or an exceeded quota. */
+    /** Whether the message reports a full disk or an exceeded quota. The latter is recognized only in English. */
     static boolean indicatesFullDisk(String message) {
         String lower = message.toLowerCase(Locale.ROOT);
         return KNOWN.stream().anyMatch(lower::contains);

@@ -27,7 +27,7 @@ public interface IncomingContent {
 
     /**
      * Whether the file system's metadata shows that no other program has modified the written content. If false, the
-     * content is read back before it is committed.
+     * check before the commit must read all of the content back.
      */
     default boolean isUntouched() {
         return false;

@@ -428,7 +428,7 @@ public final class IncomingFile implements ChunkFile {
      * Records a written chunk in the state file. A failure is not thrown; it only prevents resumption.
      *
      * @param index the chunk, whose {@link #write} has returned
-     * @param page supplies the chunk's digest page in its wire format; called once per page
+     * @param page supplies the concatenated digests of the chunk's page; called at most once per page
      */
     public void recordChunk(int index, Supplier<byte[]> page) {
         if (stateFile != null) {
@@ -548,7 +548,7 @@ public final class IncomingFile implements ChunkFile {
      * {@link #existing} file is identical, it gets the metadata and is kept instead. A newly committed file can still
      * be read until {@link #close}, for neighbours that need chunks.
      *
-     * @param listener notified before the commit
+     * @param listener called just before the commit, which it can reject
      * @throws StoreException if the file was not committed
      */
     public void finish(FileMetadata metadata, CommitListener listener) throws StoreException {

@@ -11,8 +11,8 @@ import java.util.TreeMap;
  *
  * @param claimed the indices of the chunks that are recorded as written to the temporary file; the set is copied
  * @param pages the digest pages that were stored for the current transfer, by page number. Pages of an earlier transfer
- *     are omitted, because its content may have differed. A chunk whose page is missing can be verified only when that
- *     page has arrived from a peer
+ *     are omitted, because its content may have differed, unless it had the same cache key and chunk size. A chunk
+ *     whose page is missing can be verified only when that page has arrived from a peer
  */
 public record PartialCopy(BitSet claimed, SortedMap<Integer, byte[]> pages) {
     public PartialCopy {

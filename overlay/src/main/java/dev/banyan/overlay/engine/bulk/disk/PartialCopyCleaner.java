@@ -124,8 +124,8 @@ public final class PartialCopyCleaner {
     }
 
     /**
-     * Returns the partial copies among the entries of a receive directory. A copy that no transfer has open is marked
-     * as deletable, to free disk space.
+     * Returns the partial copies among the entries of a receive directory. A copy that this JVM does not have open
+     * gets a delete action, which frees its disk space unless the copy is locked by then.
      */
     public static List<StoredItem> items(List<Path> entries) {
         List<StoredItem> items = new ArrayList<>();
@@ -182,7 +182,8 @@ public final class PartialCopyCleaner {
 
     /**
      * Restricts the permissions of a copy that an earlier Banyan release left readable for other users. A locked copy
-     * keeps its permissions, because its transfer may be about to rename it to the final file.
+     * keeps its permissions, because its transfer may be about to rename it to the final file. It is {@link
+     * LockedFile#open} that restricts {@code part}.
      */
     private static void restrictToOwner(Path part, Path state) throws IOException {
         boolean hasState = Files.isRegularFile(state, LinkOption.NOFOLLOW_LINKS);

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * identity   magic, u32 version, SHA-256 of the key, u32 chunk size; 64 bytes in all
  * claims     one byte per chunk, 1 = written
- * pages      each digest page in wire format, and a SHA-256 over the transfer's header, page number and digests
+ * pages      the digests of each page, and a SHA-256 over the transfer's header, page number and digests
  * </pre>
  *
  * <p>Piped input has another format version, which stores each chunk's claim and digest together, so that the file can
@@ -198,7 +198,7 @@ final class ResumeFile {
     /**
      * Records that a chunk has been written. Its digest page is stored first.
      *
-     * @param page supplies the chunk's digest page in its wire format; called once per page
+     * @param page supplies the concatenated digests of the chunk's page; called at most once per page
      */
     synchronized void claim(int index, Supplier<byte[]> page) {
         if (claimsDisabled) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** Locates the digest pages and the claims in a {@link ResumeFile}. A claim is a byte that marks a written chunk. */
 sealed interface ResumeLayout {
-    /** The length of the file's header, which identifies the format, the content and the chunk size. */
+    /** The length of the resume file's first section, which identifies the format, the content and the chunk size. */
     int IDENTITY_BYTES = 64;
 
     @FunctionalInterface

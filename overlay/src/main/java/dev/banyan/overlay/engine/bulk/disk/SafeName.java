@@ -27,7 +27,7 @@ public final class SafeName {
     /**
      * Returns the path of {@code name} in {@code directory}.
      *
-     * <p>Slashes and backslashes are refused on every system, so that a name means the same at each receiver. Control
+     * <p>Slashes and backslashes are refused on every system, so that a name means the same at each recipient. Control
      * characters are refused because the name is shown on terminals and in logs.
      *
      * @throws StoreException of kind {@link StoreException.Kind#NAME_REFUSED}
@@ -66,7 +66,7 @@ public final class SafeName {
     }
 
     /**
-     * Returns the path of the hidden file {@code .NAME.<transfer>SUFFIX} next to the final file. {@code NAME} is
+     * Returns the path of the hidden file {@code .NAME.<token>SUFFIX} next to the final file. {@code NAME} is
      * truncated so that the result fits the file system's limit with any of the suffixes.
      *
      * @param suffix {@link #PART_SUFFIX}, {@link #STATE_SUFFIX} or {@link #TREE_SUFFIX}

@@ -90,8 +90,8 @@ public interface SourceContent extends ChunkFile, Closeable {
 
     /**
      * Accepts this stored copy as the result of an incoming transfer, whose content has proved identical. If the
-     * content is a single file, applies the given metadata to the file and syncs it to disk. An entry of the node's
-     * download cache is left unchanged.
+     * content is a single file, applies the given metadata to the file and syncs it to disk. A stored version of a
+     * directory becomes the current version. An entry of the node's download cache is left unchanged.
      *
      * @throws StoreException if the content has been modified, renamed or removed since it was opened
      */

@@ -40,7 +40,7 @@ public final class SourceFile implements SourceContent {
     private volatile FileMetadata metadata;
     private final @Nullable Object fileKey;
 
-    /** The file's change time (ctime) when it was opened for sending; null for a received or unlinked file. */
+    /** The file's change time (ctime) at {@link #open}; null for a newly received or an unlinked file. */
     private volatile @Nullable Instant changeTimeAtOpen;
 
     private SourceFile(
@@ -60,7 +60,7 @@ public final class SourceFile implements SourceContent {
     }
 
     /**
-     * Opens a regular file for sending; a symbolic link is followed.
+     * Opens a regular file for sending, or for comparison with incoming content; a symbolic link is followed.
      *
      * @throws StoreException when it is missing, not a regular file or cannot be read
      */

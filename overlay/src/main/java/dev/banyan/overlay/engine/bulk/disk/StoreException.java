@@ -17,13 +17,16 @@ public final class StoreException extends IOException {
 
     /** The category of a failure, for code that treats some failures differently. */
     public enum Kind {
-        /** The sender chose a file name that could escape the directory or that the file system cannot store. */
+        /**
+         * This node refuses the content. Its name may be unsafe, unusable or taken; other reasons include an
+         * unauthorized source, a replay, a later version and an invalid manifest.
+         */
         NAME_REFUSED,
-        /** The receive directory is missing, not a directory or cannot be written. */
+        /** The receive directory is missing, not a directory or not writable, or cannot hold symbolic links. */
         DIRECTORY_UNUSABLE,
         /** The disk has too little free space, as detected in advance or by a failed write. */
         DISK_FULL,
-        /** The file being sent has changed since the transfer began. */
+        /** Content being sent, downloaded or reused has changed, or does not have the expected digest or length. */
         SOURCE_CHANGED,
         /** A chunk of a partial copy has changed or become unreadable since it was verified. */
         COPY_DAMAGED,

@@ -108,7 +108,10 @@ final class CopyFinder {
         return (double) copiedBytes[0] / Math.max(1, sampledBytes);
     }
 
-    /** Whether the old displacement matches the rest of the range after a changed field, so no new one is needed. */
+    /**
+     * Whether the previous copy's displacement also matches the {@code length} bytes at {@code at}, apart from the
+     * first {@link #CHANGED_FIELD_BYTES}. If so, only a field has changed, and no new displacement is needed.
+     */
     private boolean continuesAfterField(byte[] window, int at, int length) throws IOException {
         return commonLength(
                         windowStartInSource + at + CHANGED_FIELD_BYTES, window, at + CHANGED_FIELD_BYTES, at + length)

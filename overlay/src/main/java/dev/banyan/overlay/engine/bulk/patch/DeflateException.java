@@ -1,6 +1,6 @@
 package dev.banyan.overlay.engine.bulk.patch;
 
-/** Thrown for a deflate block that is invalid, or that re-encoding would not reproduce exactly. Such a block is patched as raw bytes. */
+/** A deflate block is invalid or cannot be re-encoded exactly. The encoder then uses raw bytes; the decoder fails. */
 final class DeflateException extends PatchException {
     private static final long serialVersionUID = 1L;
 

@@ -147,7 +147,7 @@ final class GzipScanner {
         tokeniser.seek(8 * at, tokenEnd);
     }
 
-    /** Tokenises the member's next block, or returns null at its end. */
+    /** Tokenises the member's next block; null at the member's end, or if the limit on blocks is reached. */
     Tokeniser.@Nullable Block nextBlock() throws IOException {
         if (ended || blocksLeft == 0) {
             return null;
@@ -183,7 +183,7 @@ final class GzipScanner {
         tokens.truncate(tokenEnd);
     }
 
-    /** Ends the member and discards its tokens. */
+    /** Discards the member's tokens, so that its blocks no longer count against the limit on blocks. */
     void discardTokens() {
         tokens.truncate(memberTokenStart);
         blocksLeft += memberBlockCount;

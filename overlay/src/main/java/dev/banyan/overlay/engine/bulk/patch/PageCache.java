@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A direct-mapped cache with read-ahead over a {@link PatchInput} (the <em>input</em>), which it divides into pages of
- * 4 KiB. Reads of the input may be expensive, so each miss loads a <em>run</em> of consecutive pages. If scattered
+ * 4 KiB. Reads of the input may be expensive, so each miss loads a <em>batch</em> of consecutive pages. If scattered
  * reads keep missing, the input is copied once to a temporary file, from which single pages are cheap to read.
  */
 final class PageCache implements PatchInput {
@@ -27,8 +27,8 @@ final class PageCache implements PatchInput {
     private long runEnd;
 
     /**
-     * The number of bytes copied or matched since the last miss. The run length doubles only if at least an eighth of
-     * the last run was used; otherwise each read of a few bytes could cost a whole run.
+     * The number of bytes copied or matched since the last miss. The batch size doubles only if at least an eighth of
+     * the last batch was used; otherwise each read of a few bytes could cost a whole batch.
      */
     private long usedBytes;
 

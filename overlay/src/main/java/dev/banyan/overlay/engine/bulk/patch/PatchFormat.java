@@ -24,7 +24,7 @@ final class PatchFormat {
     static final int COLUMN_COUNT = 7;
 
     // The kinds of piece, a consecutive part of the new version. RAW is plain bytes, BLOCK a deflate block, BASE_BITS
-    // bits copied from the old version, and PADDING the bits up to the next byte boundary.
+    // bits copied from the old version, and PADDING the bits up to the next byte boundary. END ends the patch.
     static final int END = 0;
     static final int RAW = 1;
     static final int BLOCK = 2;

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Finds the gzip members of a patch's target that differ from the base, and stores their deflate blocks and tokens in temporary
- * files. The terms are in the package's glossary.
+ * files.
  */
 final class TargetBlocks implements Closeable {
     private static final int RECORD_BYTES = 36;

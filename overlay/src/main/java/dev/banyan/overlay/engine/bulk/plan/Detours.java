@@ -47,8 +47,8 @@ final class Detours {
         final Set<Integer> detourChildren = new TreeSet<>();
 
         /**
-         * Whether the vertex is connected to the source, in the stripe being repaired. {@link #children} is for that
-         * stripe too.
+         * Whether the vertex is connected to the source in the stripe being repaired; also true if no detour was found
+         * for it or for an ancestor. {@link #children} is for that stripe too.
          */
         boolean reachesSource;
 
@@ -180,8 +180,9 @@ final class Detours {
 
     /**
      * Connects a vertex to the source through members of {@code path}, which leads from the vertex to the source in the
-     * group's tree. The vertex's new parent is connected first, so no cycle forms. {@code afterFailure} is true if the
-     * vertex is being connected on behalf of a descendant that was at either end of a failed dial.
+     * group's tree. The vertex's new parent is connected first, so no cycle forms. If no member of the path can be its
+     * parent, the vertex is left without one. {@code afterFailure} is true if the vertex is being connected on behalf
+     * of a descendant that was at either end of a failed dial.
      */
     private void connect(Vertex vertex, int stripe, List<NodeId> path, boolean afterFailure) {
         if (vertex.reachesSource) {

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 
 /**
  * The root's knowledge of which members can connect to which. A child can always dial its parent in the group's tree. A
- * member behind NAT can be dialled only from its own site. Any other dial is presumed to work, unless it has failed
- * before or several dials from or to the same member have failed. Immutable.
+ * member behind NAT can otherwise be dialled only from its own site, and one that only dials out not at all. Any other
+ * dial is presumed to work, unless it has failed before or several dials from or to the same member have failed.
+ * Immutable.
  */
 public final class PairReachability {
     /** A member could not open a connection to a peer. */

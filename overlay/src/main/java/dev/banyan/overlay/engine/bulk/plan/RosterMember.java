@@ -11,7 +11,7 @@ import java.util.Optional;
  * An entry of the roster, the root's list of the members in the group's tree. Transfers are planned from the roster.
  *
  * @param access the known rates of the member's uplink and downlink
- * @param holdsContent whether the member already has the transfer's content
+ * @param holdsContent whether the plan is to use the copy of the transfer's content in this member's cache
  */
 public record RosterMember(Member member, Optional<NodeId> parent, AccessRate access, boolean holdsContent) {
 

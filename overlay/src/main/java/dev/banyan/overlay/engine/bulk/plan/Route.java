@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * One member's part of a {@link StripePlan}. The size of a route does not depend on the size of the group.
  *
  * @param seated whether the plan includes the member
- * @param recipient whether the member is a recipient; always false if the announcement lists the recipients
+ * @param recipient whether the transfer has a selection that includes the member; false in any other transfer
  * @param candidates for each stripe, the parent followed by the backups that replace it if it is lost
  * @param children up to {@link #CHILDREN_MAX} of the member's children that accept connections. Most children are
  *     omitted, because a child normally dials its parent. A child is listed only if the member itself accepts no

@@ -17,7 +17,7 @@ public interface Routing {
      */
     record Peer(NodeId node, String dataAddress, Optional<Site> site) {}
 
-    /** Whether the plan includes this member; false if the member joined after the plan was made. */
+    /** Whether the plan includes this member; false if it joined after the plan was made, or takes no part. */
     boolean seated();
 
     /** Returns, for each stripe, the planned parent, or a backup if the parent is in {@code lost}; empty if there is neither. */

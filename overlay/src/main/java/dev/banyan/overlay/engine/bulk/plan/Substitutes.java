@@ -163,11 +163,11 @@ final class Substitutes {
     }
 
     /**
-     * Returns the upstream of a newcomer. Only members that accept connections are considered, and only in the nearest
-     * site that has such members. The candidates are that site's relays other than the source, and a hash of the
-     * newcomer's name selects one of them. If the plan has only one stripe, its tree is a single path, and the
-     * candidates are the site's leaves instead. Without candidates, any recipient in that site is used, or the source
-     * if the site has no usable recipient.
+     * Returns the upstream of a newcomer, or the backup of a recipient that only dials out. Only members that accept
+     * connections are considered, and only in the nearest site that has such members. The candidates are that site's
+     * relays other than the source, and a hash of the newcomer's name selects one of them. If the plan has only one
+     * stripe, its tree is a single path, and the candidates are the site's leaves instead. Without candidates, any
+     * recipient in that site is used, or the source if the site has no usable recipient.
      *
      * @param lost members to skip in favour of the next candidate. A loss changes the result only for the newcomers
      *     that used the lost member

@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.Optional;
 
 /**
- * The known rates of a member's uplink and downlink, in bits per second of chunk payload; 0 if unknown.
+ * The known rates of a member's uplink and downlink, in bits per second of payload after compression; 0 if unknown.
  *
  * @param down lower bound of the downlink's rate
  * @param up lower bound of the uplink's rate

@@ -36,8 +36,8 @@ public sealed interface BulkFrame {
 
     /**
      * Makes the receiver the sender's upstream for exactly these stripes: the receiver pushes every chunk of these
-     * stripes that the sender lacks. An empty set also cancels the receiver's unused credit, and the receiver responds
-     * with {@link Stopped}.
+     * stripes that the sender lacks. An empty set also cancels the receiver's unused credit and the sender's
+     * outstanding {@link Request}s, and the receiver responds with {@link Stopped}.
      *
      * @param stripes numbered according to the sender's plan, which may differ from the receiver's
      */
@@ -45,7 +45,7 @@ public sealed interface BulkFrame {
 
     /**
      * Acknowledges an {@link Upstream} frame whose set of stripes is empty. From now on, the sender sends only chunks
-     * that are requested or pulled.
+     * that are requested, pulled or dealt.
      *
      * @param sentBytes the total chunk payload for which the sender has used credit on this link
      */

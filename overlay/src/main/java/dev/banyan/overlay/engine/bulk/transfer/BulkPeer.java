@@ -53,7 +53,7 @@ final class BulkPeer {
 
     /** The digest pages that the peer has or has been sent. */
     final BitSet peerPages = new BitSet();
-    /** The chunks that this node has yet to report to the peer in a {@link BulkFrame.Have}. */
+    /** The chunks that this node has yet to report to the peer as verified or, at a pure relay, as not wanted. */
     final BitSet unreported = new BitSet();
 
     /** The chunks that this node, as a pure relay, has reported to the peer as wanted. */
@@ -62,7 +62,7 @@ final class BulkPeer {
     /** Whether this node has ever been the peer's upstream. */
     boolean everPushed;
     /**
-     * Whether, at some moment of the current measurement interval, no chunk for the peer was waiting for the network.
+     * Whether, at some moment of the current measurement window, no chunk for the peer was waiting for the network.
      * If so, {@link AccessMeter} does not consider this node's uplink saturated.
      */
     boolean uplinkKeptUp;

@@ -147,8 +147,9 @@ final class Credit {
     }
 
     /**
-     * Returns the part of a credit extension that the allowance covers. Credit is granted in whole chunks, but the
-     * allowance is charged for no more bytes than this node lacks.
+     * Charges the allowance for a credit extension, and returns the part that it covers, within the bound of {@link
+     * #REMOTE_CREDIT_NANOS}. Credit is granted in whole chunks, but the allowance is charged for no more bytes than
+     * this node lacks.
      */
     private long chargeAllowance(BulkPeer upstream, StripeSet stripes, long extension) {
         long chunkBytes = state.header.chunkBytes();

@@ -19,6 +19,7 @@ final class CrossSitePolicy {
     /**
      * The minimum timeout before an unplanned remote peer may be used, in multiples of the setting {@code
      * plan-patience}. The timeout is longer than the site needs to detect a failed member and to replace it.
+     * It is also the length of the period that ends at {@link #distrustedUntilNanos}.
      */
     private static final int TIMEOUT_FACTOR = 10;
 

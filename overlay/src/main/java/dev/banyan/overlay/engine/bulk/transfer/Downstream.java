@@ -140,7 +140,7 @@ final class Downstream {
         return unsent.size();
     }
 
-    /** Whether the chunk's bytes are still needed for this peer. */
+    /** Whether the chunk is being sent, is requested or is to be pushed. The peer's waiting pulls do not count. */
     boolean needs(int index) {
         return unsent.containsKey(index) || requested.get(index) || toPush.get(index);
     }
@@ -211,8 +211,8 @@ final class Downstream {
     }
 
     /**
-     * Reverts {@link #markSending} for a chunk that could not be sent, and returns whether the chunk was in
-     * {@link #unsent}.
+     * Reverts {@link #markSending} for a chunk that could not be sent, but does not queue it again. Returns whether the
+     * chunk was in {@link #unsent}.
      */
     boolean revertSending(int index) {
         Integer creditBytes = unsent.remove(index);

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /** Accepts or drops incoming chunks and digest pages. A protocol violation also closes the link. */
 final class Intake {
-    /** This node fails the transfer when one chunk's failure count reaches this multiple of {@code badChunkLimit}. */
+    /** This node abandons its copy when one chunk's failure count reaches this multiple of {@code badChunkLimit}. */
     private static final int CHUNK_FAILURES_FACTOR = 10;
 
     private final TransferState state;
@@ -108,7 +108,7 @@ final class Intake {
      * Handles a chunk with a wrong digest. The chunk is requested again, from another peer if possible. A link on which
      * {@code badChunkLimit} such chunks have arrived is closed.
      *
-     * @return the reason to fail the transfer if the chunk has failed so often that the expected digest itself may be
+     * @return the reason to abandon the copy if the chunk has failed so often that the expected digest itself may be
      *     wrong; otherwise empty
      */
     Optional<String> onVerificationFailed(int index) {

@@ -173,8 +173,8 @@ final class LocalCopy {
     }
 
     /**
-     * Handles a file that cannot be read or written. A recipient becomes a {@link PureRelay}, and a source ends the
-     * transfer.
+     * Handles a file that cannot be read, with the same effect as {@link #abandon}: a recipient becomes a {@link
+     * PureRelay}, and a source ends the transfer.
      */
     void onFileUnusable(String reason) {
         if (state.isSource) {
@@ -185,8 +185,8 @@ final class LocalCopy {
     }
 
     /**
-     * Abandons the local copy, and makes this node a pure relay. On the source, which has nothing to relay without the
-     * file, the transfer fails instead.
+     * Abandons the local copy, makes this node a pure relay, and reports a failure unless its result is already final.
+     * On the source, which has nothing to relay without the file, the transfer fails instead.
      */
     void abandon(String reason) {
         if (state.isSource) {

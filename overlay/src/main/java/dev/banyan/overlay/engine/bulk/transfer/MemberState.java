@@ -52,8 +52,8 @@ public sealed interface MemberState {
     }
 
     /**
-     * The member was evicted from the group's member list before it had the file. This state is final unless the member
-     * returns.
+     * The member died, or did not attach to the group's tree in time, before it had the file. This state is final
+     * unless the member returns.
      */
     record Gone() implements MemberState {}
 

@@ -22,7 +22,7 @@ final class PulledStripes {
 
     /**
      * Replaces {@link #STALL_NANOS} while a peer that is not suspected of having failed has yet to answer a pull. The
-     * peer may be sending a large chunk on a slow link.
+     * peer may be sending a large chunk on a slow link. When the pulls stall, a link with a pull this old is closed.
      */
     private static final long OUTSTANDING_STALL_NANOS = 30_000_000_000L;
 
@@ -60,8 +60,8 @@ final class PulledStripes {
     /**
      * Chooses the stripes to pull, and returns whether they have changed.
      *
-     * @param needsPush whether this node is comparing local data with the chunk digests. The node must not pull then, because
-     *     only an upstream sends digests ahead of their chunks
+     * @param needsPush whether this node is comparing local data with the chunk digests, or is waiting for {@link
+     *     EarlyPages}. The node must not pull then, because only an upstream sends digests ahead of their chunks
      */
     boolean update(boolean needsPush) {
         if (state.nowNanos >= nextWakeNanos()) {

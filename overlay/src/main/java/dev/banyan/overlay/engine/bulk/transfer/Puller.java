@@ -102,7 +102,7 @@ final class Puller {
         }
     }
 
-    /** Sends new pulls to the peers that have free slots, as far as the window allows. */
+    /** Sends new pulls to the peers whose {@link PullWindow} has room, up to {@link Credit#pullableBytes} in all. */
     void update(Credit credit) {
         if (!isActive()) {
             sourcePolicy.restartMeasurement();
@@ -124,7 +124,7 @@ final class Puller {
         }
         candidatePeers.sort(Comparator.comparingLong(link -> link.pulls.latencyNanos));
         long pullsAllowed = candidatePeers.isEmpty() ? 0 : credit.pullableBytes() / state.header.chunkBytes();
-        // Limit each peer to half of the window, so that no single peer can occupy all of it.
+        // Limit each peer to half of the transfer's receive window, so that no single peer can occupy all of it.
         long pullsPerLinkMax = state.windowBytes() / 2 / state.header.chunkBytes();
         for (BulkPeer link : candidatePeers) {
             int room = (int) Math.min(

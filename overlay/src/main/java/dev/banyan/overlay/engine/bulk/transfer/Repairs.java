@@ -245,7 +245,8 @@ final class Repairs {
     }
 
     /**
-     * Whether the link leads to the source, and the source should not be asked because another upstream will push the chunk.
+     * Whether the link leads to the source, and the source should not be asked because the stripe has another upstream,
+     * which is given until the end of the stripe's grace period to supply the chunk.
      */
     private boolean isLeftToUpstream(int index, BulkPeer link) {
         int stripe = state.stripeOf(index);

@@ -3,7 +3,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import java.util.List;
 
 /**
- * Identifies the directory version that a rollback restores, and lists the members from which it can be downloaded.
+ * Identifies the directory version that a rollback restores, and lists the members that can supply it.
  *
  * @param content content ID of the version, a SHA-256 digest that, unlike the manifest's digest, also covers the
  *     contents of the files; empty if no member knows the ID
@@ -25,7 +25,7 @@ public record RollbackTarget(String content, List<String> holders, boolean forNe
     }
 
     /**
-     * Whether a member that lacks the version must download it. {@code hasDirectory} is true if the member has another
+     * Whether a member that lacks the version must request it. {@code hasDirectory} is true if the member has another
      * version of the directory.
      */
     public boolean isOfferedTo(String member, boolean hasDirectory) {

@@ -328,7 +328,7 @@ public final class TransferCore {
 
     /**
      * Reports that the chunk of a {@link TransferEffect.SendChunk} could not be read from the file. No part of it was
-     * sent.
+     * sent. A recipient then becomes a pure relay, and a source fails.
      */
     public List<TransferEffect> sendFailed(long nowNanos, int link, int index, String reason) {
         state.nowNanos = nowNanos;
@@ -494,7 +494,7 @@ public final class TransferCore {
         return update();
     }
 
-    /** Reports that the file cannot be written. A recipient gets a failed result, but continues as a pure relay. */
+    /** Reports that the copy cannot be stored or is damaged. A recipient fails, but continues as a pure relay. */
     public List<TransferEffect> storeFailed(long nowNanos, String reason) {
         state.nowNanos = nowNanos;
         copy.abandon(reason);

@@ -47,7 +47,8 @@ public sealed interface TransferEffect {
 
     /**
      * Commits the file once all chunks and pages are present: checks its digest, syncs it and renames it. The shell
-     * responds with {@link TransferCore#finished} or {@link TransferCore#finishFailed}.
+     * responds with {@link TransferCore#finished}, {@link TransferCore#finishFailed} or, if the copy proves damaged,
+     * {@link TransferCore#storeFailed}.
      */
     record Finish() implements TransferEffect {}
 

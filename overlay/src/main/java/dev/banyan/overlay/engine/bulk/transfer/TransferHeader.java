@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param fileBytes size of the content, or its upper bound; 0..2^53
  * @param metadata mode and modification time of a single file
  * @param chunkBytes size of a chunk; a power of two in 16 KiB..4 MiB
- * @param stripes number of stripes; 1..{@value StripeSet#COUNT_MAX}
+ * @param stripes number of stripes, which a plan may change; 1..{@value StripeSet#COUNT_MAX}
  * @param recipients the members that the source addresses
  */
 public record TransferHeader(

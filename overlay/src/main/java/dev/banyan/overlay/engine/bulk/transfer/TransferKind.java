@@ -7,8 +7,8 @@ import java.util.Optional;
  * The kind of a transfer, with the data and the rules that are specific to it. The codec derives the kind from the wire
  * fields when it decodes a header.
  *
- * <p>The default methods describe a single file. Code that needs a different implementation for each kind, such as a
- * source or a sink, selects it once with an exhaustive switch.
+ * <p>The default methods are those of a {@link File}. Code that needs a different implementation for each kind, such as
+ * a source or a sink, selects it once with an exhaustive switch.
  */
 public sealed interface TransferKind {
     /** Returns the send time, which orders the transfers of one name ({@link ReleaseStamp}); 0 if unordered. */

@@ -9,10 +9,10 @@ import java.time.Duration;
  * @param windowBytes maximum bytes of one transfer that are received but not yet stored, over all its links; 1 MiB..1
  *     GiB. The transfer raises the value if it is less than four chunks, or less than two chunks per stripe
  * @param largeWindowBytesMax if the chunk size exceeds 1 MiB, the window grows in proportion to it, up to this limit
- * @param upstreamIdle how long a stripe's upstream may send nothing before a neighbour with more chunks replaces it;
- *     positive
- * @param requestWindow maximum number of outstanding chunk requests, over all links
- * @param requestTimeout the time after which a chunk is requested from another peer
+ * @param upstreamIdle the minimum time for which a stripe's upstream may send nothing before a neighbour with more
+ *     chunks replaces it; positive
+ * @param requestWindow maximum number of outstanding requests of {@link Repairs}, over all links; pulls do not count
+ * @param requestTimeout the minimum time after which an unanswered request is retried; it grows on slow links
  * @param unsentChunksLimit maximum number of chunks handed to one link and not yet sent
  * @param haveInterval the time for which reports of verified chunks and of progress are batched
  * @param badChunkLimit the number of corrupt chunks at which a link is closed

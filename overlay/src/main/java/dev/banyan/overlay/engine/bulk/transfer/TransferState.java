@@ -56,7 +56,7 @@ final class TransferState {
     BulkPeer[] upstreams;
 
     private @Nullable BitSet[] stripeChunks;
-    /** When the upstream of each stripe was last active; see {@link #recordUpstreamArrival} and {@link #restartSilenceTimeout}. */
+    /** When each stripe's silence timeout last restarted, for example because of a chunk or a new upstream. */
     long[] lastActiveNanos;
     /** When the upstream of each stripe last delivered a chunk; {@link Long#MIN_VALUE} before the first. */
     long[] lastArrivalNanos;
@@ -482,8 +482,8 @@ final class TransferState {
     }
 
     /**
-     * Reclaims the credit of a neighbour that pushes no chunks to this node, so that the credit can be granted to other
-     * peers.
+     * Stops a peer, so that its credit can be granted to other peers. Does nothing if the peer is an upstream or a
+     * dealing source, or has yet to confirm an earlier stop.
      */
     void reclaimCredit(@Nullable BulkPeer link) {
         if (link != null && !isUpstream(link) && !isDealingSource(link) && link.unconfirmedStops == 0) {

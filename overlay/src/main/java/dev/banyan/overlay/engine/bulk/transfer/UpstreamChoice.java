@@ -58,12 +58,10 @@ final class UpstreamChoice {
         int plannedParentLink = NO_LINK;
         /** The earliest time at which the stripe may return to the planned parent that it has abandoned. */
         long mayReturnFromNanos;
-        /**
-         * The number of the stripe's chunks that the planned parent had at the last call of {@link #postponeReturn}.
-         * {@link #ownCountAtCheck} is the number that this node had then.
-         */
+        /** The number of the stripe's chunks that the planned parent had at the last {@link #postponeReturn}. */
         int parentCountAtCheck;
 
+        /** The number of the stripe's chunks that this node had at the last {@link #postponeReturn}. */
         int ownCountAtCheck;
         /**
          * The earliest time at which the stripe, after losing its upstream, may be taken from the source although the
@@ -72,12 +70,10 @@ final class UpstreamChoice {
         long sourceAllowedFromNanos;
         /** Whether the stripe had an upstream at the last update. */
         boolean hadUpstream;
-        /**
-         * When the current upstream was chosen. {@link #silentUpstreamCount} counts the consecutive earlier upstreams
-         * that delivered nothing.
-         */
+        /** When the current upstream was chosen. */
         long upstreamChosenNanos;
 
+        /** The number of consecutive earlier upstreams that delivered nothing. */
         int silentUpstreamCount;
 
         static StripeHistory[] forStripes(int stripes) {
@@ -449,10 +445,11 @@ final class UpstreamChoice {
     }
 
     /**
-     * Returns the upstream that follows from the plan, or null for no change. That is the planned parent if it has not
-     * been tried yet, or if the stripe should return to it ({@link #shouldReturnToPlanned}). A peer in this node's site
-     * is returned instead if the planned parent is remote and {@link CrossSitePolicy#localAlternative} finds such a peer, or if the
-     * planned parent is the source and {@link #neighbourAhead} finds one.
+     * Returns the upstream that follows from the plan, or null if the plan calls for no change. That is the planned
+     * parent if it has not been tried yet, or if the stripe should return to it ({@link #shouldReturnToPlanned}). A
+     * peer in this node's site is returned instead if the planned parent is remote and {@link
+     * CrossSitePolicy#localAlternative} finds such a peer, or if the planned parent is the source and {@link
+     * #neighbourAhead} finds one.
      */
     private @Nullable BulkPeer upstreamFromPlan(int stripe, @Nullable BulkPeer current) {
         BulkPeer planned = plannedParentLinkOf(stripe, current);
@@ -571,8 +568,9 @@ final class UpstreamChoice {
     }
 
     /**
-     * Chooses an upstream for a stripe that has no usable one, or returns null. The last resort is a pure relay, which
-     * advertises no chunks but may be able to deliver any of them.
+     * Chooses an upstream for a stripe that has none, or whose upstream is suspected of having failed. Returns null if
+     * no peer is eligible, and while the stripe still waits for the plan or its planned parent. The last resort is a
+     * pure relay, which advertises no chunks but may be able to deliver any of them.
      */
     private @Nullable BulkPeer initialUpstream(int stripe) {
         if (state.nowNanos < planDeadlineNanos) {

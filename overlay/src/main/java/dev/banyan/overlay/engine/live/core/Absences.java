@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks absences: periods in which a member is cut off from the tree, and may publish or miss messages. Each node
  * forwards the absences that it knows of towards the root. The root interrupts subscriptions if an absent member does
- * not return, or returns after a stream was <em>forgotten</em> (is no longer offered by an archive). To interrupt a
+ * not return, or returns after a stream was <em>withdrawn</em> (is no longer offered by an archive). To interrupt a
  * subscription is to notify it that it may have missed messages.
  *
  * <p>A <em>loss</em> is the root's interruption of all subscriptions in its tree. A <em>coverage message</em> ({@link
@@ -31,7 +31,7 @@ final class Absences {
      */
     private static final long LINK_FAILURE_DETECTION_NANOS = 10_000_000_000L;
 
-    /** For this long after a partition ends, logs keep more old bytes, so that returning members can catch up. */
+    /** For this long after a long partition ends, logs keep more old bytes, so that returning members can catch up. */
     private static final long CATCH_UP_NANOS = 30_000_000_000L;
 
     /** The maximum time that a leaving root waits for its children to confirm that they know it is leaving. */
@@ -44,7 +44,7 @@ final class Absences {
      *
      * @param sinceNanos the start of the absence, in {@link LiveState#elapsedNanos}
      * @param forgottenNanos the latest archiving time, in the same clock, among the streams that the member has
-     *     forgotten; {@link LiveState#NEVER} if there are none
+     *     withdrawn; {@link LiveState#NEVER} if there are none
      * @param recordedNanos the time at which this node last recorded the absence, in {@link LiveState#nowNanos}
      */
     private record Absence(long sinceNanos, long forgottenNanos, long recordedNanos) {}
@@ -78,6 +78,7 @@ final class Absences {
     /** The time at which the former parent was last known to be reachable, in {@link LiveState#elapsedNanos}. */
     private long lastContactNanos = Long.MAX_VALUE;
 
+    /** The parent link as of the last {@link #tick}, to which the absences have been forwarded. */
     private @Nullable PeerLink parent;
     /** The parent link on which the latest coverage message arrived. */
     private @Nullable PeerLink coverageLink;
@@ -114,7 +115,7 @@ final class Absences {
                 : LiveState.NEVER;
         if (ownLossNanos >= rootSinceNanos) {
             // This node declared a loss while it was the root, but that loss interrupted only the subscriptions in its
-            // own tree. Report the loss as a forgotten stream. If the new root was already the root of another tree at
+            // own tree. Report the loss as a withdrawn stream. If the new root was already the root of another tree at
             // the time of the loss, this report makes the new root interrupt all subscriptions too.
             forgottenNanos = Math.max(forgottenNanos, ownLossNanos);
         }
@@ -191,7 +192,7 @@ final class Absences {
         }
     }
 
-    /** Makes the root declare a loss, by reporting this node as an absent member that has forgotten a stream. */
+    /** Makes the root declare a loss, by reporting this node as an absent member that has withdrawn a stream. */
     private void requestLoss() {
         state.mustReport = true;
         recordAbsence(state.self, new Absence(state.elapsedNanos(), state.elapsedNanos(), state.nowNanos));
@@ -552,7 +553,7 @@ final class Absences {
                 absence.recordedNanos() + LINK_FAILURE_DETECTION_NANOS);
     }
 
-    /** Returns whether the member is back. If so, interrupts subscriptions that may have missed a forgotten stream. */
+    /** Returns whether the member is back. If so, interrupts subscriptions that may have missed a withdrawn stream. */
     private boolean resolveIfReturned(NodeId member, Absence absence) {
         if (!member.equals(state.self) && !roster.isPresent(member)) {
             return false;
@@ -562,7 +563,7 @@ final class Absences {
         } else if (!member.equals(state.self)
                 && state.archive.newestWithdrawnArchivedNanos
                         >= Math.max(absence.sinceNanos() - LINK_FAILURE_DETECTION_NANOS, rootSinceNanos)) {
-            // The root has forgotten a stream that the member may have missed. The period checked begins before the
+            // The root has withdrawn a stream that the member may have missed. The period checked begins before the
             // absence, because a link stops delivering some time before the failure is noticed.
             interrupt(new RecoveryMessage.Interrupted(
                     Optional.of(member), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));

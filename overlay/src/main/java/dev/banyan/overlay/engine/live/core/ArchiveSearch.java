@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of a search for the missing messages of one ended stream; see {@link ArchiveFetches}. */
 final class ArchiveSearch {
-    /** The local subscriptions that start reading when the search ends. */
+    /** The local subscriptions that wait for the search before they start or resume reading. */
     final LinkedHashSet<SubscriptionState> subscriptions = new LinkedHashSet<>();
 
     /** The neighbours that await this node's answer, each with the number of the first message that it wants. */

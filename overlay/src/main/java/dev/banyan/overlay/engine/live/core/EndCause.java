@@ -4,6 +4,6 @@ package dev.banyan.overlay.engine.live.core;
 public enum EndCause {
     /** The publisher was closed. */
     CLOSED,
-    /** The publisher's node is no longer in the group. */
+    /** The publisher's node is missing, or the remaining messages are out of reach. The stream may still resume. */
     LOST
 }

@@ -11,8 +11,6 @@ package dev.banyan.overlay.engine.live.core;
  * @param demoted the number of demoted members that want the stream; at most {@link SubscriberCount#MEMBERS_MAX}
  */
 public record Extent(int stream, long least, StreamPosition most, boolean published, int demoted) {
-    /**
-     * The value of {@code least} if there is no member to wait for. Being the largest long, it never lowers a minimum.
-     */
+    /** The lowest offset if there is no member to wait for. Being the largest long, it never lowers a minimum. */
     public static final long NOBODY = Long.MAX_VALUE;
 }

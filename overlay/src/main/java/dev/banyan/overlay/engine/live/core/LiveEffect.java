@@ -21,7 +21,7 @@ public sealed interface LiveEffect {
     /** Releases received bytes without using them. */
     record Drop(long handle, DropReason reason) implements LiveEffect {}
 
-    /** Empties the log and restarts it at a message boundary. */
+    /** Creates an empty log that starts at a message boundary, replacing any existing log of the stream. */
     record RestartLog(StreamId stream, StreamPosition at) implements LiveEffect {}
 
     /** Releases the bytes of the log below an offset. */
@@ -129,6 +129,8 @@ public sealed interface LiveEffect {
     /** Notifies the subscription that it may have missed messages. Delivery continues. */
     record SubscriptionInterrupted(long subscription) implements LiveEffect {}
 
-    /** Reports that a stream was archived, so its log will rarely be read. The log is kept until {@link DiscardLog}. */
+    /**
+     * Reports that a log belongs to an archived stream, and will rarely be read. It is kept until {@link DiscardLog}.
+     */
     record RetireLog(StreamId stream) implements LiveEffect {}
 }

@@ -14,10 +14,10 @@ public sealed interface LiveFrame {
      * announced to a child if the child's subtree wants the topic, and to any neighbour in answer to that neighbour's
      * announcement. A later announcement on the same link replaces the earlier one.
      *
-     * @param low the first message boundary from which the sender can serve the stream; beyond {@code have} if the
+     * @param low the first message boundary from which the sender can serve the stream; beyond {@code logEnd} if the
      *     sender has only the middle of a large message
-     * @param last the last message boundary at or below {@code have}
-     * @param have the sender has all bytes from {@code low} up to this offset; -1 if it does not store the stream
+     * @param last the last message boundary at or below {@code logEnd}
+     * @param have the end offset of the sender's log; -1 if the sender has no log of the stream
      * @param floor the low watermark, as far as the sender knows
      * @param publisherBelow whether the publisher is the sender or one of its descendants
      */
@@ -167,7 +167,7 @@ public sealed interface LiveFrame {
      * have not departed have received all messages of the stream that are still available.
      *
      * @param cause the cause of the end as the root knows it. If it is {@link EndCause#LOST}, the publisher's node is
-     *     no longer in the group, and may have more messages
+     *     missing, and may have more messages
      */
     record Forget(StreamId stream, EndCause cause) implements LiveFrame {}
 
@@ -196,6 +196,6 @@ public sealed interface LiveFrame {
     /** From child to parent: the sender is leaving the group permanently. */
     record Leaving(NodeId node) implements LiveFrame {}
 
-    /** Carries a {@link RecoveryMessage}, with which subscriptions catch up after an outage. */
+    /** Carries a {@link RecoveryMessage}, which helps subscriptions to catch up, or to learn what they have missed. */
     record Recovery(RecoveryMessage message) implements LiveFrame {}
 }

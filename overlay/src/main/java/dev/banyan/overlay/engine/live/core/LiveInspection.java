@@ -16,7 +16,7 @@ public record LiveInspection(LiveCore core) {
         return core.state.memory.sharedBytes();
     }
 
-    /** Returns the root from which this node last received low watermarks; empty before the first one. */
+    /** Returns the root, possibly this node, that computed this node's current low watermarks; initially empty. */
     public Optional<NodeId> watermarkRoot() {
         return Optional.ofNullable(core.state.term).map(RootTerm::root);
     }

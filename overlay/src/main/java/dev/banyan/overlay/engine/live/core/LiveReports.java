@@ -236,7 +236,7 @@ final class LiveReports {
         }
     }
 
-    /** Whether there are departures that the root has yet to broadcast. */
+    /** Whether there are departures that have yet to be reported or, at the root, broadcast. */
     boolean hasPendingDepartures() {
         return !pendingDepartures.isEmpty();
     }

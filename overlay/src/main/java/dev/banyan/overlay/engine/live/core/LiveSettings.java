@@ -28,16 +28,18 @@ import java.time.Duration;
  *     slow; 1..1 GiB
  * @param orphanGrace how long the root waits for a member that has no path to the root; positive
  * @param endSettle how long the root waits for further reports before it ends the stream of a publisher that is gone.
- *     The time starts when the root stops waiting for disconnected members
+ *     The time starts when the root stops waiting for disconnected members. It is also how long a former root delays
+ *     leaving, so that its archived streams can be fetched
  * @param reportInterval the minimum time between two reports; positive
  * @param reportIntervalFlow the minimum time between two reports under steady traffic; at least {@code reportInterval}
  * @param reportBytesPerSecond the maximum rate of reports on a link; positive
  * @param reportIntervalMax the maximum delay of a report due to {@code reportBytesPerSecond}; at least
  *     {@code reportInterval}
  * @param positionInterval how long a node batches its {@link LiveFrame.Positions} updates
- * @param upstreamIdle how long an upstream may be idle before a neighbour with more data replaces it
+ * @param upstreamIdle how long an upstream may be idle before a neighbour with more data replaces it; also the interval
+ *     at which memory is redistributed while it is short
  * @param dataFrameBytes the maximum stream bytes in one frame
- * @param quantumBytes the bytes that one stream may send on a link before the next stream's turn
+ * @param quantumBytes the bytes of one stream that a link or subscription takes before it serves the next stream
  * @param unsentLimitBytes the number of unsent bytes at which a link is given no more data; positive
  */
 public record LiveSettings(

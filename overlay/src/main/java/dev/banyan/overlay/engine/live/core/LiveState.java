@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that the components of one {@link LiveCore} share, with the effects of the current input. */
 final class LiveState {
-    /** The time of an event that has not happened; earlier than all other times. */
+    /** The time of an event that has not happened. Unlike {@code TreeProtocol.NEVER}, it precedes all other times. */
     static final long NEVER = Long.MIN_VALUE;
 
     /**
@@ -233,7 +233,7 @@ final class LiveState {
      *
      * @param fromBelow whether the stream comes from this node or a child, so that its publisher can be made to wait.
      *     Only then does {@link #RESERVE_DIVISOR} apply.
-     * @return the stream's topic; null if there is no room
+     * @return the stream's topic, created if necessary; null, after reporting the limit, if there is no room
      */
     @Nullable
     TopicState admitStream(StreamId id, boolean fromBelow) {

@@ -4,9 +4,10 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reader of streams: a link to a neighbour, or a local subscription. It has one {@link Cursor} per stream, and the cursors take
- * turns of at most {@link LiveSettings#quantumBytes}. This is deficit round robin in which the deficit is always zero, because a
- * stream can be split at any byte. If only one stream has bytes available, its turn covers up to a whole data frame.
+ * A reader of streams: a link to a neighbour, or a local subscription. It has one {@link Cursor} per stream, and serves
+ * the cursors in rotation, at most {@link LiveSettings#quantumBytes} at a time. This is deficit round robin in which
+ * the deficit is always zero, because a stream can be split at any byte. If only one stream has bytes available, it may
+ * pass a whole data frame at once.
  */
 abstract class Outlet {
     private final ArrayDeque<Cursor> queue = new ArrayDeque<>();

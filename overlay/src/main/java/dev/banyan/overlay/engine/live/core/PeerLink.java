@@ -17,7 +17,7 @@ final class PeerLink extends Outlet {
     final LinkedHashMap<StreamId, Channel> channels = new LinkedHashMap<>();
     /** The topics that this node has asked this child to send up, for itself or for another neighbour. */
     final TreeSet<String> requestedTopics = new TreeSet<>();
-    /** The topics and patterns for which a request on this link has been confirmed. */
+    /** The topics and patterns whose request on this link is confirmed; towards a parent, also refused patterns. */
     final TreeSet<String> confirmedTopics = new TreeSet<>();
     /**
      * The channels that need a position update at once. Those in {@link #batchedPositions} wait for {@link #positionsDueNanos}.
@@ -35,6 +35,7 @@ final class PeerLink extends Outlet {
     private final LinkedHashMap<Integer, Channel> byOwnAlias = new LinkedHashMap<>();
     private final int unsentLimitBytes;
     long positionsDueNanos;
+    /** An estimate: the number last passed to {@link LiveCore#linkDrained}, plus the stream bytes sent since. */
     long unsentBytes;
     /** Whether the link has been silent for too long. */
     boolean suspected;

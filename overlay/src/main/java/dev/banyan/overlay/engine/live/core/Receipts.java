@@ -188,7 +188,7 @@ final class Receipts {
         }
     }
 
-    /** Completes the receipts that the final low watermark of a stream being archived covers. Any others fail. */
+    /** Completes the receipts that the stream's final low watermark covers. If others remain, fails the publisher. */
     void onStreamArchived(StreamState stream) {
         Deque<PendingReceipt> queue = waiting.remove(stream.id);
         RecoveryMessage.Acknowledged finalWatermark = stream.finalWatermark;

@@ -32,7 +32,7 @@ public sealed interface RecoveryMessage {
     /**
      * Offers an archived stream, which can then be requested with {@link Fetch}.
      *
-     * @param ageNanos the time since the stream was archived
+     * @param ageNanos the time since the stream was first archived, by any node
      */
     record Retained(History history, StreamPosition last, EndCause cause, long ageNanos) implements RecoveryMessage {}
 
@@ -61,7 +61,7 @@ public sealed interface RecoveryMessage {
      */
     record Supply(StreamId stream, int alias, StreamPosition low, long until) implements RecoveryMessage {}
 
-    /** Answers {@link Fetch} if no member on the sender's side of the link has the requested messages. */
+    /** Answers {@link Fetch} if the sender lacks the messages, and no longer waits for others to send them. */
     record Unavailable(StreamId stream) implements RecoveryMessage {}
 
     /**
@@ -81,8 +81,8 @@ public sealed interface RecoveryMessage {
      * Towards the root: a member is or was cut off from this tree, and may have published or missed messages meanwhile.
      *
      * @param ageNanos the time since the member was cut off
-     * @param forgottenAgeNanos the age of the newest stream that entered and left the member's archive during the
-     *     absence, counted from its archiving; {@link #AGE_NANOS_MAX} if there is none. The root uses this time to
+     * @param forgottenAgeNanos the age, counted from its archiving, of the newest stream that the member both archived
+     *     and stopped offering during the absence; {@link #AGE_NANOS_MAX} if there is none. The root uses this time to
      *     decide whether to interrupt all subscriptions.
      */
     record Absent(NodeId member, long ageNanos, long forgottenAgeNanos) implements RecoveryMessage {}
@@ -102,7 +102,7 @@ public sealed interface RecoveryMessage {
      * retention time ended.
      *
      * @param topic the topic of these streams; empty if any topic may be affected
-     * @param ageNanos the time since the newest of these streams was archived
+     * @param ageNanos the time since the newest of these streams was first archived, by any node
      */
     record Dropped(Optional<String> topic, long ageNanos) implements RecoveryMessage {}
 

@@ -111,11 +111,11 @@ final class RootTasks {
     }
 
     /**
-     * Sends departures to the children.
+     * Passes departures to the local {@link Receipts}, and sends them to the children.
      *
      * @param newDepartures the departures that every child receives
-     * @param repeated demotions that were sent before. The stream's publisher needs them for its acknowledgements, so they
-     *     are repeated only to a child whose subtree may contain the publisher ({@link Channel#mayLeadToPublisher})
+     * @param repeated demotions that only the stream's publisher still needs, for its acknowledgements. They are sent
+     *     only to a child whose subtree may contain the publisher ({@link Channel#mayLeadToPublisher})
      */
     private void sendDepartures(List<Departed> newDepartures, List<Departed> repeated) {
         receipts.onDeparted(newDepartures);

@@ -121,8 +121,8 @@ final class SlowReaderDetector {
     }
 
     /**
-     * Demotes the subscriber and returns true, unless {@link SubscriptionState#excuseWaitForTurn} excuses it or its
-     * policy is {@code BLOCK}.
+     * Demotes or disconnects the subscriber, according to its policy, and returns true. Returns false if {@link
+     * SubscriptionState#excuseWaitForTurn} excuses it or its policy is {@code BLOCK}.
      */
     private boolean handleSlowSubscriber(Cursor cursor, long stalledNanos) {
         SubscriptionState subscription = (SubscriptionState) cursor.outlet;

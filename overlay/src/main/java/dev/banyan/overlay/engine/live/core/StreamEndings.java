@@ -252,7 +252,8 @@ final class StreamEndings {
     /**
      * Returns whether the stream can be archived now: it is marked for archiving, has no bytes left to receive or send,
      * and no parent holds credit that was granted before its announcement and cannot be revoked ({@link
-     * StreamState#grantAheadChannel}). If so, also switches the local readers to the archive.
+     * StreamState#grantAheadChannel}). Finally, {@link Subscribers#tryReleaseToArchive} must succeed, which switches
+     * the local readers to the archive.
      */
     boolean prepareToArchive(StreamState stream) {
         return stream.markedForArchiving

@@ -86,7 +86,7 @@ final class StreamState {
     /** Whether a neighbour has found this node too slow, and no longer waits for it. */
     boolean demotedByNeighbour;
 
-    /** Whether the log was discarded in order to receive the stream again, because it contained forged messages. */
+    /** Whether the log was ever discarded because of forged messages, in order to receive the stream again. */
     boolean rewound;
 
     long finalOffset = StreamPosition.UNKNOWN;
@@ -106,7 +106,7 @@ final class StreamState {
      */
     boolean rejectedLocally;
 
-    /** The start of the current stall, or {@link #NOT_STALLED}. */
+    /** When {@link SlowReaderDetector} last started its timeout in the current stall, or {@link #NOT_STALLED}. */
     long stalledSinceNanos = NOT_STALLED;
 
     /** The sequence number of the current stall. It ensures that a blocking reader is reported only once per stall. */
@@ -436,8 +436,8 @@ final class StreamState {
      * released only if that is necessary to reach {@code required} and the end of the message is known.
      *
      * @param preferred the offset below which whole messages may be released
-     * @param required the offset below which bytes must be released; at most {@link #neededOffset}, and 0 if there is no such
-     *     requirement
+     * @param required the offset below which bytes must be released; at most {@link #neededOffset}. A value up to
+     *     {@link #logStart} requires nothing
      * @return whether any bytes were released
      */
     boolean release(long preferred, long required) {

@@ -107,7 +107,7 @@ final class Subscribers {
         }
     }
 
-    /** Makes the topic's subscriptions start reading a stream that has a new log, or has resumed after its end. */
+    /** Makes the topic's subscriptions start reading a stream that has a new log, or continues after its end. */
     void streamBegan(StreamState stream) {
         if (stream.hasLog) {
             stream.topic.subscriptions.values().forEach(subscription -> startReading(subscription, stream));
@@ -196,7 +196,7 @@ final class Subscribers {
         }
     }
 
-    /** Starts reading an archived stream whose search has ended. If it has no log, at most a gap is reported. */
+    /** Starts reading an archived stream, even during its search. If it has no log, at most a gap is reported. */
     void startReadingArchived(SubscriptionState subscription, StreamState stream) {
         boolean wantsGap = subscription.isOwedMessagesOf(stream) || subscription.start.isNumber();
         if (subscription.needsToStart(stream) && (stream.hasLog || wantsGap)) {

@@ -23,7 +23,7 @@ final class SubscriptionState extends Outlet {
     final LinkedHashMap<StreamId, Cursor> cursors = new LinkedHashMap<>();
     boolean ready;
 
-    /** Selects the streams that the application rejects. They are delivered, but acknowledgements omit this member. */
+    /** Selects the streams that the application rejects. They are delivered, but this member counts as demoted. */
     Predicate<StreamId> rejectsStream = _ -> false;
 
     /** For each stream, the latest gap that has not been reported yet. */
@@ -105,6 +105,7 @@ final class SubscriptionState extends Outlet {
         return !ready && !stream.local && stream.timeline.dated && start.number() > stream.lastNumber() + 1;
     }
 
+    /** Whether the subscription is reading the stream, or has seen it closed and must not read it again. */
     boolean hasStarted(StreamState stream) {
         return cursors.containsKey(stream.id)
                 || (serial <= stream.closedUpToSerial && !resumePositions.containsKey(stream.id));

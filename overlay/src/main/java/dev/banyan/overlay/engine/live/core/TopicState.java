@@ -36,9 +36,7 @@ final class TopicState {
      * several, because a former parent stays in the set until its link closes.
      */
     final TreeSet<Integer> requestingParents = new TreeSet<>();
-    /**
-     * Whether this node knows all streams that existed when it requested the topic. Subscriptions are then ready.
-     */
+    /** Whether this node knows all streams that predate its request, as a root does. Subscriptions are then ready. */
     boolean knowsAllStreams;
 
     /** Whether this node keeps receiving the topic for subscribers that are cut off from the tree and may return. */

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class DepartureDetector {
     private static final long TIMEOUT_MIN_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** The upper limit of the timeout, and its value while this node is short of CPU time. */
     private static final long LONG_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
     /** Takes effect above 2,000 members. In a larger tree, reports take longer and a false positive costs more. */
     private static final long TIMEOUT_NANOS_PER_MEMBER = TimeUnit.MICROSECONDS.toNanos(1_500);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles {@link Presence}s, the announcements that the owner of state entries has departed or returned. The root
  * issues them, except that any member may call {@link #announceVoid}. Every member applies them. A member that is
- * wrongly announced as departed rewrites its entries.
+ * wrongly announced as departed rewrites its entries if they become void; see also {@link #refuteIfDue}.
  */
 final class Departures {
     /** If less than this remains of a grace period on the root, other members may have forgotten the entries already. */

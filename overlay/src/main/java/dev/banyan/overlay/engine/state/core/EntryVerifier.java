@@ -16,7 +16,7 @@ final class EntryVerifier {
     /** With more neighbours waiting than this, the entries of a closed link are dropped. */
     private static final int WAITING_NEIGHBOURS_MAX = 16;
 
-    /** The most certificate chains per owner. They need this limit because the memory budgets do not count them. */
+    /** The most certificate chains per owner, which the memory budgets do not count. The member table is exempt. */
     private static final int CHAINS_MAX = 4;
 
     private final String self;
@@ -42,7 +42,7 @@ final class EntryVerifier {
         return result;
     }
 
-    /** Returns the {@link Presence#canonical} form of a received presence; empty if its version exceeds the limits. */
+    /** Returns the {@link Presence#canonical} form, one stamp higher if it differs; empty for an impossible version. */
     Optional<Presence> validateAndCanonicalize(Presence presence) {
         if (!VersionLimits.admits(presence, presence.owner().equals(self), signatures.nowMillis())) {
             signatures.rejected(presence.owner(), "its departure is announced with an impossible version");

@@ -79,7 +79,10 @@ final class OwnEntries {
                         || replica.entries.ofOwner(self).stream().anyMatch(presence::voids));
     }
 
-    /** Overwrites another incarnation's entry with this incarnation's value, or with a tombstone if it has none. */
+    /**
+     * Handles a received entry with this node's name. Unless this node holds that version or a newer one, the entry
+     * counts as another incarnation's, and is overwritten with this incarnation's value, or else with a tombstone.
+     */
     void supersede(long nowNanos, Entry former) {
         Entry own = replica.entries.get(self, former.table());
         if (own != null && !former.isNewerThan(own)) {

@@ -1,7 +1,8 @@
 package dev.banyan.overlay.engine.state.core;
 
 /**
- * The root's latest announcement that the owner of state entries has departed or returned. An owner that never departed has none.
+ * An announcement, normally by the root, that the owner of state entries has departed or returned. An owner that never
+ * departed has none.
  *
  * @param stamp the version; the highest wins
  * @param root a tie-breaker for equal stamps: a hash of the announcing root or, if the group uses certificates, a value

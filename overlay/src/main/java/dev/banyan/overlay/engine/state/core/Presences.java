@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the latest {@link Presence} of each owner, and times the grace periods of departed owners. An owner whose
- * grace period has ended is "forgotten". Presences are kept by bucket, so that anti-entropy on one bucket does not
- * visit the others.
+ * Stores the latest {@link Presence} of each owner, and times the grace periods of departed owners. A departed owner is
+ * "forgotten" once its entries are void, normally when its grace period ends. Presences are kept by bucket, so that
+ * anti-entropy on one bucket does not visit the others.
  *
  * <p>Presences are stored in arrays, without a map entry for each. This saves memory in the simulator, where each of
  * thousands of members holds thousands of presences after a partition.

@@ -86,7 +86,7 @@ public final class QueryRouter {
     }
 
     /**
-     * Sends a query to all members, including this one; {@link StateActions#responsesReceived} delivers the responses.
+     * Sends a query to its recipients, which may include this node. Responses go to {@link StateActions}.
      *
      * @param members the names of the expected responders; the query ends early once all have responded
      */

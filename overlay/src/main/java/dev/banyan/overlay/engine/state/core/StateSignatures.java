@@ -11,8 +11,8 @@ public interface StateSignatures {
     Seal sign(List<Entry> own);
 
     /**
-     * Starts verifying. Only after this call has returned does it report invalid entries and call {@link
-     * StateCore#verified}.
+     * Starts verifying the entries. The implementation reports invalid ones and calls {@link StateCore#verified}, but
+     * only after this method has returned.
      */
     void verify(List<Entry> signed);
 

@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An open cache entry. Every read is verified, and the entry is evicted when a read fails. Blocking; thread-safe. */
+/**
+ * An open cache entry, stored blob, or segment of an output file. Every read is verified. When a read fails, the
+ * content is evicted or, if it is outside the cache, no longer served. Blocking; thread-safe.
+ */
 public final class CachedFile implements SourceContent, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CachedFile.class);
 
@@ -31,7 +34,7 @@ public final class CachedFile implements SourceContent, AutoCloseable {
         return verifiedFile;
     }
 
-    /** Evicts the entry and returns true, unless the read failed only because the file was closed. */
+    /** Evicts or stops serving the content and returns true, unless the read failed because the file was closed. */
     public boolean evictAfterFailure(StoreException failure) {
         if (failure.getCause() instanceof ClosedChannelException) {
             return false;

@@ -70,7 +70,7 @@ public final class ContentCache {
         RIGHT,
         /** The content is damaged. */
         WRONG,
-        /** The content is incomplete, or an earlier release stored it without digests. */
+        /** The content is incomplete, or was stored without chunk digests under a key that is not a digest. */
         UNKNOWN
     }
 
@@ -252,7 +252,7 @@ public final class ContentCache {
 
     /** Evicts a damaged entry, unless its file has been replaced since it was opened. Several readers can find the same damage. */
     private void evictDamaged(Path path, @Nullable Object identity, StoreException failure, Runnable onEvicted) {
-        // Entries are not synced, so a power loss can leave their files empty.
+        // Not all files of an entry are synced, so a power loss can leave one empty.
         boolean isLostInCrash = isEmpty(DigestFile.of(path)) || isEmpty(path);
         if (Files.exists(path) && Objects.equals(identity, fileIdentity(path)) && remove(path)) {
             if (isLostInCrash) {

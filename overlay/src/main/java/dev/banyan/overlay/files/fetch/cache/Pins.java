@@ -140,7 +140,7 @@ public final class Pins {
      * Pins a set durably. It replaces the set of the same name, or extends it if both have the same non-empty version.
      *
      * @param extend whether to extend a set of another version too
-     * @param dryRun if true, only checks that the set fits
+     * @param dryRun if true, pins nothing, and checks the free disk space as well as the limits on pins
      * @return the percentage of the cache that is then pinned
      * @throws IOException if it does not fit or cannot be stored; nothing has changed then
      */

@@ -77,7 +77,7 @@ public final class BundleJob {
         }
     }
 
-    /** The bundle is cached or arriving. Returns whether to unpack it. */
+    /** A transfer is about to deliver the bundle. Returns whether to unpack it. */
     public boolean onBundleAvailable(long nowNanos) {
         if (phase != Phase.CLAIMING) {
             return false;

@@ -42,6 +42,7 @@ public final class FetchCore {
     /** Why a request cannot use the group now, and what its client does instead. */
     public record Rejection(String reason, Fallback fallback) {}
 
+    /** The state of one cache key. It can exist before, and without, the key's entry in the cache. */
     private static final class Entry {
         final long bytes;
         /** The URL that this node would download from; null while no client allows a download. */
@@ -156,7 +157,7 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** An operator ends this node's download. Clients that retry receive the reason. */
+    /** An operator ends this node's download. For a short time, clients that retry are rejected with the reason. */
     public List<FetchEffect> cancel(long nowNanos, TransferHeader header, String reason) {
         if (entryOfOwnDownload(header) != null) {
             rejections.add(keyOf(header), Optional.empty(), new Rejection(reason, Fallback.NONE), nowNanos);
@@ -204,7 +205,7 @@ public final class FetchCore {
         return entry == null || entry.complete ? onDamaged(key) : effects.take();
     }
 
-    /** The node's copy, complete or not, failed verification. */
+    /** The node's copy, complete or not, is damaged, removed or withdrawn. Its readers request the content again. */
     public List<FetchEffect> onDamaged(String key) {
         failAndUnwant(key, "the cached copy is damaged or was removed", Fallback.REJOIN);
         tellCoordinator((coordinator, now) -> coordinator.contentEvicted(now, key));
@@ -416,7 +417,7 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** Until the rename, clients do not find the content in the cache; only the entry prevents a second download. */
+    /** Until the rename, clients miss the content in the cache; only the {@link Entry} prevents a second download. */
     private void forgetUnlessRenamePending(String key, Entry entry) {
         if (entry.cached || entry.openTransfers.isEmpty()) {
             answerPendingLookup(key, entry, true);

@@ -16,7 +16,10 @@ public sealed interface FetchEffect {
 
     record StopDownload(String key) implements FetchEffect {}
 
-    /** Announces a transfer of the cached copy under this lease, or gives the lease back if there is no copy. */
+    /**
+     * Announces a transfer of this node's copy under this lease, or gives the lease back if there is no copy. Requested
+     * unsized content is downloaded first.
+     */
     record ServeCached(String key, long leaseEpoch) implements FetchEffect {}
 
     /** Fails the readers of this key's incomplete content. A {@link Forget} effect follows. */

@@ -3,7 +3,7 @@
  * cache, and what happens when that fails. The transfer coordinator decides which member downloads.
  *
  * <p>Flows in: requests, lease grants, the progress of transfers, time. Flows out: calls to the transfer coordinator,
- * downloads to start and stop, and failures for clients. Must not be here: I/O, clocks, threads, URLs, credentials.
+ * downloads to start and stop, and failures for clients. Must not be here: I/O, clocks, threads, HTTP, credentials.
  */
 @NullMarked
 package dev.banyan.overlay.files.fetch.core;

@@ -30,7 +30,7 @@ public final class OriginClient implements AutoCloseable {
     /** Some servers never answer HEAD. A server that is merely slow gets the full timeout on the GET that follows. */
     private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The timeout of a parallel range. After it expires, the download continues on one connection, with the full timeout. */
+    /** The wait for a parallel range's response. The fallback to one connection then has the full timeout. */
     private static final Duration RANGE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Buffered ranges occupy at most the maximum heap size divided by this number. */
@@ -78,7 +78,7 @@ public final class OriginClient implements AutoCloseable {
     /**
      * Like {@link #of(OriginSettings)}, with logins.
      *
-     * @param logins maps a host, even a redirect's, to the {@code user:password} to send if it has no other credentials
+     * @param logins maps any host of a redirect chain to the {@code user:password} for a request without credentials
      */
     public static OriginClient of(OriginSettings settings, Function<String, Optional<String>> logins) {
         HttpSettings http = settings.http();
@@ -317,8 +317,8 @@ public final class OriginClient implements AutoCloseable {
     }
 
     /**
-     * Like {@link #open}, but over several connections. A read fails if any range fails; {@link #open} may then still succeed. One thread reads
-     * the stream, and closes it with {@link InputStream#close}.
+     * Like {@link #open}, but over several connections. A read fails if any range fails; {@link #open} may then still
+     * succeed. Only the thread that reads the stream may close it.
      *
      * @param threads runs each range on a thread of its own
      * @return empty if {@link RangeRules} excludes the content, or other downloads occupy the buffers

@@ -23,7 +23,7 @@ public final class OriginException extends IOException {
         STATUS,
         /** The server does not speak TLS although the URL starts with https. */
         PLAIN_HTTP,
-        /** The origin now serves other content than the download began with. */
+        /** The origin no longer serves the content that the download began with, or cannot prove that it does. */
         CHANGED,
         /** A failure that a retry does not cure, such as an untrusted certificate or a forbidden address. */
         PERMANENT
@@ -106,7 +106,7 @@ public final class OriginException extends IOException {
         return Optional.empty();
     }
 
-    /** The status of the response; 0 if there was none. */
+    /** The response's status for a failure of kind {@link Kind#STATUS}; otherwise 0. */
     public int status() {
         return response == null ? 0 : response.status();
     }
@@ -125,7 +125,10 @@ public final class OriginException extends IOException {
         return Optional.ofNullable(redirectTarget).map(HttpUrl::toUri);
     }
 
-    /** Whether a retry may succeed: no response, or status 408, 429 or 5xx. False for a failed certificate check. */
+    /**
+     * Whether the failure may be temporary: a failed or broken connection, a timeout, or status 408, 429 or 5xx. False
+     * for a failed certificate check.
+     */
     public boolean isOutage() {
         return kind == Kind.UNREACHABLE || isTimeout() || (kind == Kind.STATUS && ResponseHead.isTransient(status()));
     }

@@ -9,7 +9,8 @@ import java.util.concurrent.Semaphore;
 
 /**
  * Content that is downloaded as concurrent ranges and read in order. It starts with one range, and adds more after the
- * first successful read, which shows that the origin supports ranges. Not thread-safe.
+ * first successful read, which shows that the origin supports ranges. Not thread-safe: unlike other bodies, it may be
+ * closed only by the thread that reads it.
  */
 final class ParallelBody extends HttpTransport.Body {
     /**

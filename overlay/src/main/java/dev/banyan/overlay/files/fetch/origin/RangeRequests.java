@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends HTTP range requests for one version of a file. Sends them straight to the target of the last redirect, because
  * servers such as model hubs limit the request rate at the original URL. If the target fails, as when a signed URL
- * expires, requests the original URL again. If that no longer leads to the version, tries the first redirect target.
- * Blocking; thread-safe.
+ * expires, requests the original URL again. If that no longer leads to the version, tries the target at which the
+ * content was first found ({@link OriginContent#target}). Blocking; thread-safe.
  */
 final class RangeRequests {
     private static final Logger LOG = LoggerFactory.getLogger(RangeRequests.class);

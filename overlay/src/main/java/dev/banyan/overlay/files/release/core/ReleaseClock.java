@@ -3,9 +3,9 @@ package dev.banyan.overlay.files.release.core;
 import java.time.Duration;
 
 /**
- * Hybrid logical clock that orders releases and rollbacks (Kulkarni et al. 2014). A new reading is later than every
- * reading that the node has observed, so wall clocks only order commands whose senders could not learn of each other.
- * Thread-safe.
+ * Hybrid logical clock that orders releases, rollbacks and single files (Kulkarni et al. 2014). A new reading is later
+ * than every reading that the node has observed, so wall clocks only order commands whose senders could not learn of
+ * each other. Thread-safe.
  */
 public final class ReleaseClock {
     /**
@@ -33,7 +33,7 @@ public final class ReleaseClock {
         return latestMillis;
     }
 
-    /** Issues the reading for a new release or rollback. */
+    /** Issues the reading for a new release, rollback or single file. */
     public synchronized long next(long wallMillis) {
         latestMillis = Math.max(wallMillis, latestMillis + 1);
         return latestMillis;

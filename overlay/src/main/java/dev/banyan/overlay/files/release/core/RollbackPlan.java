@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  * The plan for a rollback of a directory: the version to restore, and the members on which it changes nothing.
  *
  * @param offer the part of the plan that is announced to the members
- * @param unaffected selected members that do not have the directory, unless none has it; their failures do not count
+ * @param unaffected selected members without the directory, whose failures do not count; empty if all lack it
  * @param unchanged selected members on which the version is already current
  */
 public record RollbackPlan(VersionId version, RollbackTarget offer, List<String> unaffected, List<String> unchanged) {
@@ -52,7 +52,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                         member -> currentOf(survey.historyOf(member)).id().equals(version)));
     }
 
-    /** Whether a selected member stores a later release than any of them runs, so that it has been undone already. */
+    /** Whether the last release is already undone: a selected member stores a later release than any of them runs. */
     public static boolean isAlreadyRolledBack(VersionSurvey survey, List<String> selection) {
         List<VersionHistory> running = survey.members().stream()
                 .filter(member -> selection.isEmpty() || selection.contains(member))

@@ -23,7 +23,7 @@ public record VersionHistory(
     /** The history of a member that never received the directory. */
     public static final VersionHistory EMPTY = new VersionHistory(List.of(), NONE, ReleaseStamp.NONE, List.of());
 
-    /** A version is kept at least this long after its last use, because programs may still be reading it. */
+    /** A copy is not pruned for this long after its last use, because programs may still be reading it. */
     public static final Duration PRUNING_GRACE = Duration.ofMinutes(10);
 
     private static final Comparator<VersionCopy> LAST_USED_FIRST = Comparator.comparingLong(VersionCopy::lastUseMillis)

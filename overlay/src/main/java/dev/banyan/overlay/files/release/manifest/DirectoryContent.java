@@ -73,7 +73,10 @@ public final class DirectoryContent implements SourceContent {
         this.locator = root::resolve;
     }
 
-    /** Sets where the files are, and whether a changed modification time fails a read. Call before the first read. */
+    /**
+     * Sets where the files are, and whether a changed modification time fails a read. If it does not, {@link
+     * #mayChangeUndetected} is false too, so the content is not rechecked. Call before the first read.
+     */
     public DirectoryContent withLocator(UnaryOperator<Path> files, boolean shouldCheckTimes) {
         locator = files;
         checksTimes = shouldCheckTimes;

@@ -21,8 +21,8 @@ public final class ManifestNameCheck {
     }
 
     /**
-     * Checks all entries. Keeps in memory only the names in the current entry's ancestor directories, so the manifest's
-     * size bounds the memory use.
+     * Checks all entries, but only if the file system may fold names. Keeps in memory only the names in the current
+     * entry's ancestor directories, so the manifest's size bounds the memory use.
      *
      * @param collisionTest is asked only about names that differ in case or normalization
      * @throws StoreException if a name cannot be stored, or two would be one file

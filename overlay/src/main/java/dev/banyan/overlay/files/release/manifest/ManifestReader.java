@@ -82,7 +82,7 @@ public final class ManifestReader {
         return nextContentOffset;
     }
 
-    /** Returns the next entry, or throws {@link StoreException} if there is none. */
+    /** Returns the next entry, or throws {@link StoreException} if it is missing or malformed. */
     public ManifestEntry next() throws IOException {
         ManifestEntry.Kind kind = kind(readByte());
         int sharedPrefixLength = (int) readVarint(previousPath.length(), "shared length");

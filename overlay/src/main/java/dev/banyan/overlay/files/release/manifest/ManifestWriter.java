@@ -93,7 +93,7 @@ public final class ManifestWriter {
         buffer.clear();
     }
 
-    /** Ends the manifest and returns its SHA-256, which identifies this version of the directory. */
+    /** Ends the manifest and returns its SHA-256, which is one of the two digests that identify a version. */
     public String finish() throws IOException {
         flush();
         return HexFormat.of().formatHex(digest.digest());

@@ -6,7 +6,7 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Sets the owners in a manifest if they are to be preserved. Otherwise {@link #modeOf} clears setuid and setgid. */
+/** Gives files their manifest's owners, if those are preserved. If not, {@link #modeOf} clears setuid and setgid. */
 public final class OwnerApplier {
     private static final int SETUID_SETGID_BITS = 06000;
 

@@ -128,7 +128,7 @@ final class DirectoryFinisher {
         applyMetadata(directory.entry, directory.path);
     }
 
-    /** Throws if a non-empty file of the directory is missing, which {@link #finish} overlooks in a skipped file. */
+    /** Throws if a non-empty file is missing. {@link #finish} does not notice that for files it skips as finished. */
     private void requireNoFileMissingIn(ManifestEntry directory) throws IOException {
         ManifestReader entries = index.newReader();
         while (entries.hasNext()) {
@@ -153,9 +153,9 @@ final class DirectoryFinisher {
     }
 
     /**
-     * Sets the time and mode of a completely written file, so that little work remains at the end. Until then, other
-     * users cannot reach the file, because the parent of {@link #root} is private. A later write changes the time,
-     * which {@link #finish} detects.
+     * Sets the time and mode of a completely written file, so that little work remains at the end. Other users cannot
+     * reach the file yet, because the parent of {@link #root} is private. A later write changes the time, which {@link
+     * #finish} detects.
      */
     static void applyMetadataEarly(ManifestEntry file, Path path) throws IOException {
         applyTime(file, path);
@@ -195,7 +195,7 @@ final class DirectoryFinisher {
         }
     }
 
-    /** Returns null for an empty file that has not been created yet. */
+    /** If the path does not exist, returns null for an entry without content, and throws for a non-empty file. */
     private static @Nullable FileStatus statusOf(ManifestEntry entry, Path path) throws IOException {
         try {
             return FileStatus.of(path);
@@ -218,8 +218,8 @@ final class DirectoryFinisher {
     }
 
     /**
-     * Returns the mode that the umask gives a new entry. It is used if the manifest has none, as when an older Banyan
-     * release has scanned the directory on Windows.
+     * Returns the mode that the umask gives a new entry. It is used if the manifest has none, as when an older node has
+     * scanned the directory on Windows.
      */
     private int defaultMode(ManifestEntry.Kind kind) throws IOException {
         Integer mode = defaultModes.get(kind);

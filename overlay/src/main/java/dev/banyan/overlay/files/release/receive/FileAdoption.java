@@ -49,8 +49,8 @@ record FileAdoption(
     private static final int FILES_MAX = 10_000;
 
     /**
-     * Two files of equal length are not assumed to be equal if the length is a multiple of this number. Different
-     * shards of a machine-learning model often have the same round length.
+     * Files with equal lengths but different names are not matched if the length is a multiple of this number.
+     * Different shards of a machine-learning model often have the same round length.
      */
     private static final int ROUND_LENGTH_UNIT_BYTES = 1024;
 

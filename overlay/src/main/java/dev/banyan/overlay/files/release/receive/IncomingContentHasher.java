@@ -40,7 +40,7 @@ final class IncomingContentHasher {
         this.storedBytes = storedBytes;
     }
 
-    /** Adds bytes that have just been stored. May read chunks back, so the caller must hold no lock that reads need. */
+    /** Adds newly stored whole chunks. May read chunks back, so the caller must hold no lock that reads need. */
     void add(long position, ByteBuf bytes) throws IOException {
         if (position % header.chunkBytes() != 0) {
             return;

@@ -254,7 +254,7 @@ final class IncomingDirectory implements DirectoryCopy {
         return chunks;
     }
 
-    /** Copies the chunks that have already arrived into a local file that is about to be adopted. Returns false if there are too many. */
+    /** Copies the chunks that have already arrived into a staged file. Returns false if there are too many. */
     private boolean copyArrivedChunksInto(FileAdoption.LocalFile source) throws IOException {
         long end = source.position() + source.entry().sizeBytes();
         int first = (int) (source.position() / header.chunkBytes());

@@ -38,7 +38,7 @@ final class PartialFiles {
         this.opener = opener;
     }
 
-    /** Writes a part of a file. The write that completes the file also sets its length, time and mode. */
+    /** Writes a part of a file. The write that completes the file also sets its length, time and, usually, its mode. */
     void write(ManifestEntry file, Path path, long position, ByteBuf bytes) throws IOException {
         if (bytes.readableBytes() == file.sizeBytes()) {
             // Trailing zeros may be skipped as a hole, so only a file that ends with a zero needs to be extended.
@@ -61,6 +61,7 @@ final class PartialFiles {
         }
     }
 
+    /** Does the I/O of one write, and returns a lower bound of the file's resulting length. */
     private long write(ManifestEntry file, Path path, long position, ByteBuf bytes, boolean extend) throws IOException {
         try (FileChannel channel = PrivateFile.open(path, opener);
                 DirectFile direct = DirectFile.open(path, channel, position + bytes.readableBytes(), opener)) {

@@ -46,7 +46,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         delivery = fileDelivery;
     }
 
-    /** Allows the version to be stored only if it has this content ID. Call before the transfer runs. */
+    /** Lets a supply store its version only with this content ID; empty allows any. Call before the transfer runs. */
     public void requireContentId(Optional<String> contentId) {
         requiredContentId = contentId;
     }
@@ -104,7 +104,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         activation = upcoming;
     }
 
-    /** Throws if a deployment has reserved the target, which may have happened since the transfer was announced. */
+    /** Throws if the target is among the {@link Reservations}, which may have changed since the announcement. */
     private void requireNotDeployed(Path target) throws StoreException {
         Optional<String> refusal =
                 reservations.refusal(target.resolveSibling(""), String.valueOf(target.getFileName()));
@@ -136,7 +136,8 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /**
-     * Forwards this member's new state. Runs the pending hook on success, and drops it on failure.
+     * Forwards this member's new state. Runs the pending hook on success, and drops it on failure. A repeat counts as a
+     * success even if it has failed.
      *
      * @param stateListener receives this member's state now, and again when the hook has ended; must not block
      */

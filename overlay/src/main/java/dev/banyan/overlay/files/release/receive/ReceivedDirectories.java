@@ -337,7 +337,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         }
     }
 
-    /** Call at node start. Prunes, and computes missing content IDs where versions have equal manifests. */
+    /** Prunes every name, and computes the missing content IDs of versions that share a manifest. Call at startup. */
     public void pruneAndIdentifyAll(Path receiveDirectory) {
         try {
             for (String name : VersionLayout.names(receiveDirectory)) {

@@ -54,7 +54,7 @@ public final class ReceivedFiles {
      * Reads the stored outcomes and clock reading. Blocking.
      *
      * @param directory stores the outcomes and the clock, and is created when needed; if empty, they last only as long as the process
-     * @param disk stores outcomes that arise on an event loop; may drop a task
+     * @param disk writes the outcomes and clock readings that arise on an event loop; may drop a task
      */
     public ReceivedFiles(Optional<Path> directory, Executor disk) {
         this(directory, disk, OUTCOMES_MAX);

@@ -29,7 +29,7 @@ public final class Reservations {
         sources.remove(source);
     }
 
-    /** The reason why a name must not be changed; empty if it may. */
+    /** Why a name must not be changed; empty if it may. The {@link SharedStorage} of a reserved name counts too. */
     Optional<String> refusal(Path directory, String name) {
         Path normalized = directory.toAbsolutePath().normalize();
         Stream<String> candidates = name.endsWith(SharedStorage.SUFFIX)

@@ -73,7 +73,7 @@ public final class StoredClock {
         return resumeMillis;
     }
 
-    /** Ensures that the clock resumes at or above this reading after a restart. Blocks if the mark must be written. */
+    /** Makes the clock resume at or above this reading, if plausible, after a restart. Blocks if a write is needed. */
     public void raise(long millis) {
         if (observeAndCheckWriteDue(millis)) {
             write(millis);

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Applies one release or rollback to this member's stored versions of a directory, as {@link VersionHistory} decides. Blocking; any thread. */
+/**
+ * Applies one release, rollback or supply to this member's versions of a directory, as {@link VersionHistory} decides.
+ * Blocking; any thread.
+ */
 record VersionActivator(Versions versions, TransferHeader header, Activation.Listener listener, InstantSource clock) {
     static VersionId rollbackVersionOf(TransferHeader rollback) {
         TransferKind.Rollback kind = TransferKind.Rollback.of(rollback);
@@ -73,7 +76,7 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
         }
     }
 
-    /** Stores a copy that has just arrived, and makes it current. */
+    /** Stores a copy that has just arrived, and makes it current. Throws for a repeat or a superseded release. */
     StoredVersion release(Path copyDirectory, VersionMetadata metadata) throws IOException {
         versions.computeMissingContentIds(metadata.version());
         synchronized (versions.lock()) {
@@ -91,7 +94,7 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
         }
     }
 
-    /** Activates an already stored copy, which the caller has found to be identical to what was sent. */
+    /** Activates a stored copy that the caller has found identical to what was sent. A repeat is only reported. */
     void releaseStoredCopy(StoredVersion stored) throws IOException {
         if (isRepeat(versions.history())) {
             reportRepeat();
@@ -124,7 +127,8 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
     }
 
     /**
-     * Finds and reserves the stored copy of a rollback's version; empty if there is none. Throws if it is ambiguous.
+     * Finds and reserves the stored copy of a rollback's version; empty if there is none. Throws if several versions
+     * match.
      */
     Optional<StoredVersion> findRollbackTarget() throws IOException {
         VersionId id = rollbackVersionOf(header);

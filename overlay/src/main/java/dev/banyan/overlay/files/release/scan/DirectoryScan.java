@@ -29,7 +29,7 @@ public final class DirectoryScan {
     private static final int SETUID_SETGID_BITS = 06000;
 
     private static final int DEFAULT_DIRECTORY_MODE = 0755;
-    /** The maximum number of excluded paths that are remembered, so that symbolic links to them can be detected. */
+    /** The maximum number of excluded paths that are remembered for {@link LinkCheck} and {@link PatternCheck}. */
     private static final int EXCLUDED_MAX = 10_000;
 
     private final Path root;

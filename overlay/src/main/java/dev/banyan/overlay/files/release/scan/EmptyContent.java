@@ -33,7 +33,7 @@ public final class EmptyContent {
                                 .matches());
     }
 
-    /** Whether a serialized directory has only subdirectories, empty files and {@link #PLACEHOLDERS}. */
+    /** Whether a directory's stream has only subdirectories, empty files and {@link #PLACEHOLDERS}. */
     public static boolean isEmptyDirectory(SourceContent stream, DirectoryHeader header) throws IOException {
         for (ManifestReader entries = new ManifestReader(stream::read, 0, header.manifestBytes(), 0);
                 entries.hasNext(); ) {

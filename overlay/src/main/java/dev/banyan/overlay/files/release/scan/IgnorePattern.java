@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One line of a {@code .gitignore} (https://git-scm.com/docs/gitignore). Names are {@linkplain RawNames raw}: each
- * character stands for one byte.
+ * One pattern in {@code .gitignore} syntax (https://git-scm.com/docs/gitignore). Names are {@linkplain RawNames raw}:
+ * each character stands for one byte.
  *
  * @param regex matches the path below the ignore file's directory if {@code isPath}, and otherwise its last component
  * @param isNegated whether the pattern starts with "!", so that it includes its matches instead of excluding them
@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 record IgnorePattern(
         Pattern regex, boolean isPath, boolean onlyDirectories, boolean isNegated, boolean isAnyName, String suffix) {
-    /** Parses a line; empty if it has no pattern, or one that cannot match. */
+    /** Parses a pattern; empty if it is blank or malformed. The caller must skip comment lines. */
     static Optional<IgnorePattern> of(String line) {
         String rest = stripTrailingSpaces(toNfc(line));
         if (rest.isEmpty()) {

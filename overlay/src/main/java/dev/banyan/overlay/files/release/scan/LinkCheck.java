@@ -18,6 +18,7 @@ final class LinkCheck {
     private static final int HOPS_MAX = 40;
 
     private final Path root;
+    /** The whole working tree rather than only the sent directory, because build tools may link anywhere in it. */
     private final List<Path> senderOnlyDirectories;
 
     private final Set<String> excluded;
@@ -36,7 +37,7 @@ final class LinkCheck {
         this.excluded = excluded;
     }
 
-    /** The enclosing git working tree, into any part of which build tools may link; the directory if there is none. */
+    /** The root of the Git working tree that contains the directory; the directory itself if there is none. */
     static Path workingTreeOf(Path directory) {
         for (Path above = directory; above != null && above.getParent() != null; above = above.getParent()) {
             if (Files.exists(above.resolve(".git"))) {

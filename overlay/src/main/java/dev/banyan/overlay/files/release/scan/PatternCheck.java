@@ -19,7 +19,7 @@ final class PatternCheck {
     /** The maximum number of {@link Anchored} patterns that are kept for checking at the end of the scan. */
     private static final int ANCHORED_MAX = 1000;
 
-    /** A pattern syntax that other tools accept, but that has another meaning in {@code .gitignore} syntax. */
+    /** A likely mistake in a pattern, such as syntax that means one thing in other tools and another in Git. */
     private record Mistake(Pattern form, String advice) {
         Mistake(String regex, String advice) {
             this(Pattern.compile(regex), advice);

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Counts the files with one kind of problem in a scan, and keeps a few as examples. One thread at a time. */
+/** Counts the paths or patterns with one kind of problem in a scan, and keeps a few examples. One thread at a time. */
 final class ScanFindings {
     private static final int KEPT_MAX = 5;
 

@@ -40,7 +40,7 @@ public final class SecretCheck {
     /** Paths in third-party packages. These are published, so any keys in them are test data. */
     private static final Pattern DEPENDENCY = Pattern.compile("(^|/)(node_modules|vendor|site-packages)/");
 
-    /** The bytes read from a file with a typical name: enough for a key that follows its certificate chain. */
+    /** The bytes read from a file with a name typical of secrets: enough for a key after its certificate chain. */
     private static final int TYPICAL_NAME_READ_BYTES = 32 * 1024;
 
     /** The bytes read from any other private file. Small, because every file of a large directory may be private. */

@@ -104,7 +104,7 @@ public record SentDirectory(
      * Validates the stream of a directory that another machine has scanned. Its paths are not accessed locally.
      *
      * @param stream the manifest, followed by the contents of all files; stays open if this fails
-     * @param manifestBytes 1 to the size of the stream
+     * @param manifestBytes the length of the manifest, from 1 to the size of the stream
      * @throws StoreException if the manifest is malformed, or does not describe the stream
      */
     public static SentDirectory ofStream(

@@ -51,7 +51,7 @@ final class SentModes {
         return localMode == FileModes.NONE ? DEFAULT_DIRECTORY_MODE : localMode;
     }
 
-    /** Also records scripts with CRLF line ends. {@code path} is a raw name, relative to the sent directory. */
+    /** Returns the mode to send, and may record a CRLF warning. {@code path} is raw, relative to the sent directory. */
     int ofFile(Path file, String path, int localMode) throws IOException {
         boolean isMarkedExecutable = isMarkedExecutable(path);
         if (!isMarkedExecutable && localMode != FileModes.NONE) {

@@ -13,7 +13,7 @@ import java.util.HexFormat;
 
 /**
  * Computes the content ID of a version: the SHA-256 of its stream, which is the manifest followed by the contents of
- * all files. Each receiver computes the ID from that stream, so the ID depends neither on the chunk size nor on the
+ * all files. Each recipient computes the ID from that stream, so the ID depends neither on the chunk size nor on the
  * features of senders and relays. Given only a manifest, this class computes the manifest's digest. Blocking; not
  * thread-safe.
  */

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param bytes the total size of its files
  * @param names the number of its manifest entries, excluding the directory itself
  * @param owners whether its files have the owners of the originals
- * @param sinceMillis when it stopped being current or, failing that, when it arrived; in milliseconds since 1970
+ * @param sinceMillis its {@link StoredVersion#lastUse}, in milliseconds since 1970
  * @param content the content ID; empty if unknown
  * @param keepVersions the number of previous versions to keep; empty if the member runs Banyan 0.3.0
  */

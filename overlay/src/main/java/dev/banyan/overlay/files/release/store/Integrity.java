@@ -22,8 +22,8 @@ import java.util.Set;
 /**
  * Checks that everything that was sent is still in a stored version, with the same type, contents and link target. Applications and hooks
  * routinely add files and adjust times, owners and modes, so these changes are ignored, with two exceptions: a file
- * must not lose its owner's execute permission, and a new modification time counts as damage if the digest cannot be
- * compared. Blocking.
+ * must not lose its owner's execute permission, and a new modification time counts as damage if the content ID cannot
+ * be compared. Blocking.
  */
 public final class Integrity {
     private static final int OWNER_EXECUTES = 0100;
@@ -31,9 +31,9 @@ public final class Integrity {
     private final StoredVersion version;
     private final FileOpener opener;
     private final ContentId computedId = new ContentId();
-    /** False if only metadata can be compared: the version has no content digest, or a file's mode denies reading. */
+    /** False if only metadata can be compared: the version has no content ID, or a file's mode denies reading. */
     private boolean comparesDigest;
-    /** The first file with a new modification time; the likely cause of a different digest. */
+    /** The first file with a new modification time; the likely cause of a different content ID. */
     private Optional<String> firstFileWithNewTime = Optional.empty();
 
     private Integrity(StoredVersion version, FileOpener opener) {

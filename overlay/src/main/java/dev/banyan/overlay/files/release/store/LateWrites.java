@@ -18,8 +18,6 @@ import org.slf4j.LoggerFactory;
  * Saves late writes: files that an application wrote into its version after their path was copied to the storage that
  * all versions share, but before the application restarted. Such files are set aside rather than merged, because the
  * new version may have the shared file open. Blocking.
- *
- * @param versionDirectory the directory of the version
  */
 record LateWrites(Path versionDirectory, SharedStorage storage) {
     private static final Logger LOG = LoggerFactory.getLogger(LateWrites.class);

@@ -35,8 +35,6 @@ import org.slf4j.LoggerFactory;
  * NAME.versions/2/shipped/logs   what the version had at that path, if anything; used by verification and transfers
  * NAME.versions/2/shared         the list of linked paths
  * </pre>
- *
- * @param versionDirectory the directory of the version
  */
 public record SharedPaths(Path versionDirectory) {
 
@@ -166,7 +164,7 @@ public record SharedPaths(Path versionDirectory) {
                 unlink(Path.of(path), storage);
             }
         }
-        // Check before writing the list: a listed path with an invalid parent could not be unlinked, so all later calls
+        // Check before writing the list: a listed path with an invalid parent could not be restored, so all later calls
         // for this version would fail.
         requireDirectoryParents(Versions.filesIn(versionDirectory), paths);
         if (!before.equals(paths)) {

@@ -136,7 +136,7 @@ public final class SharedStorage {
         return Files.exists(versionRoot.resolve(relative));
     }
 
-    /** The version's unmodified files, which a merge skips. Empty if the version shares a path in {@code relative}. */
+    /** The version's unmodified files, which a merge skips; none if it shares {@code relative} or a path below it. */
     private Set<Path> skippedByMerge(StoredVersion version, Path relative) throws IOException {
         boolean sharesSubpath = new SharedPaths(version.directory())
                 .linkedPaths().stream().anyMatch(path -> Path.of(path).startsWith(relative));

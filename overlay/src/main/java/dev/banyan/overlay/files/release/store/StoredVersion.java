@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * A complete version of a received or deployed directory, on disk.
  *
  * @param directory holds its files, manifest and metadata
- * @param lastUse when it arrived or stopped being current
+ * @param lastUse when it arrived, stopped being current or was last {@linkplain Versions#findAndReserve reserved}
  */
 public record StoredVersion(int number, Path directory, VersionMetadata metadata, Instant lastUse) {
     private static final Logger LOG = LoggerFactory.getLogger(StoredVersion.class);
@@ -62,7 +62,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
         return open(opener, () -> {});
     }
 
-    /** Opens the stream without checking modification times, for a recipient that verifies the content ID itself. */
+    /** Opens the stream without checking modification times, for uses in which a digest verifies the content. */
     public DirectoryContent openIgnoringTimes(FileOpener opener) throws IOException {
         return open(opener).withLocator(new SharedPaths(directory)::sentLocation, false);
     }

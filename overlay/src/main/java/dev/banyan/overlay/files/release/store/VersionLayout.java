@@ -52,7 +52,7 @@ public final class VersionLayout {
     private final Path visible;
     private final Path hidden;
 
-    /** From {@link VersionHistory}: the last applied stamp, and the numbers of versions whose hook succeeded. */
+    /** From {@link VersionHistory}: the last applied stamp, and the numbers of the last two good versions. */
     record State(int format, long appliedMillis, String appliedTransfer, List<Integer> good) {
         static final int FORMAT = 1;
         static final State INITIAL = of(VersionHistory.EMPTY);

@@ -17,7 +17,7 @@ import java.util.Optional;
  * used. Files written by older nodes lack the fields after {@code before}.
  *
  * @param version SHA-256 of the manifest
- * @param transfer the ID of the transfer that delivered the version
+ * @param transfer the ID of the transfer that delivered this copy, or that last released it again
  * @param source node that sent it
  * @param contentBytes the total size of all files
  * @param entries the number of manifest entries

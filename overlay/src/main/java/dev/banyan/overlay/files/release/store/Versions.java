@@ -262,7 +262,7 @@ public final class Versions {
     }
 
     /**
-     * Moves a complete version into the layout.
+     * Moves a complete version into the layout, and protects it through {@link ReservedVersions}.
      *
      * @param holder the directory that contains its files and manifest, in the same file system
      */
@@ -343,8 +343,8 @@ public final class Versions {
     }
 
     /**
-     * Deletes the {@link VersionHistory#prunableCopies} versions, those with damaged metadata, and the remains of an interrupted
-     * deletion.
+     * Deletes the {@linkplain VersionHistory#prunableCopies prunable versions} that are not pinned, just stored or in
+     * use. Also deletes old versions with damaged metadata, and the remains of an interrupted deletion.
      *
      * @param discardedNames the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
      * @return false if a version was left because a process uses it
@@ -417,7 +417,7 @@ public final class Versions {
         }
     }
 
-    /** The {@link VersionHistory#surplusCopies} versions that can be deleted before their {@link VersionHistory#PRUNING_GRACE} is over. */
+    /** Those of the {@link VersionHistory#surplusCopies} that can be deleted now, without waiting for pruning. */
     List<StoredVersion> evictable(Instant now, Pins pins, Supplier<OpenFiles> openFiles) throws IOException {
         List<StoredVersion> all = all();
         if (isCurrentUnreadable(all)) {

@@ -1,7 +1,8 @@
 /**
  * The versions of a directory on disk: layout, metadata, shared paths, integrity and pruning. Blocking.
  *
- * <p>In: complete versions and pinned IDs. Out: the history of a name, and its current version. Not here: partial copies and deployments.
+ * <p>This package is given complete versions and the IDs of pinned ones. It reports the history of a name and its
+ * current version. Partial copies and deployments are handled elsewhere.
  */
 @NullMarked
 package dev.banyan.overlay.files.release.store;

@@ -45,7 +45,7 @@ public final class MailPool<M> {
     /** A dial this slow is probably to a dead machine, so it counts only as a link, not towards {@link #DIALS_MAX}. */
     private static final long SLOW_DIAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The part of the link limit reserved for outbound links, so that a node can send even if many dial it. */
+    /** Links reserved for dialling out (at most half the limit), so that a node can send even if many dial it. */
     static final int OUTBOUND_RESERVE = 8;
 
     static final int QUEUED_PER_PEER_MAX = 16;
@@ -62,7 +62,7 @@ public final class MailPool<M> {
     /** A link that was used within this time is not evicted, because a response may be on its way. */
     private static final long IN_USE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Replaces {@link #IN_USE_NANOS} when a link in regular use would be evicted to make room for an inbound link. */
+    /** A link in regular use is not evicted to make room for an inbound link if it was used within this time. */
     private static final long IN_REGULAR_USE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     /** The pool's entry for one link in any state, including a link that waits for its dial to start. */
@@ -80,7 +80,7 @@ public final class MailPool<M> {
 
         boolean open;
         int receivedCount;
-        /** Until the link is open, the time at which its dial was queued or started. */
+        /** When the link opened or last carried a message. Before it opens, when its dial was queued or started. */
         long lastUsedNanos;
 
         long lastReceivedNanos;

@@ -3,7 +3,7 @@ package dev.banyan.overlay.group.membership.core;
 /**
  * Another member of the cluster, as this node sees it.
  *
- * @param address {@code host:port} of its control channel
+ * @param address its control address: the {@code host:port} of its Pekko remoting
  * @param status the name of its status in Pekko Cluster
  * @param active whether it is up or weakly up
  * @param leaving whether it is leaving or exiting

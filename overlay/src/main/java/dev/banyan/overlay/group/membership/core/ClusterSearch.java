@@ -27,7 +27,7 @@ final class ClusterSearch {
     private static final Duration FIRST_DIAGNOSIS_DELAY = Duration.ofSeconds(3);
 
     /**
-     * Only this many seeds and former members have a founding turn of their own. The rest share a staggered last turn.
+     * After the first seed, this many nodes have a founding turn of their own. The rest share a staggered last turn.
      */
     private static final int TURNS_MAX = 10;
 
@@ -100,7 +100,7 @@ final class ClusterSearch {
                 settings.probeInterval(), 31 * self.incarnation() + self.name().hashCode(), effects);
     }
 
-    /** Starts a search, for a new ActorSystem. */
+    /** Starts a search for a new ActorSystem's cluster. Founds a cluster at once if there is no candidate. */
     void begin(long nowNanos) {
         founded = false;
         targetTimedOut = false;
@@ -221,7 +221,7 @@ final class ClusterSearch {
         }
     }
 
-    /** Records the first candidate that Pekko has quarantined; see {@link MembershipCore#quarantined}. */
+    /** Records the first candidate to be cut off by a quarantine; see {@link MembershipCore#quarantined}. */
     void quarantined(long nowNanos, String address) {
         if (quarantinedAddress == null && candidateSet.contains(address)) {
             quarantinedAddress = address;
@@ -325,7 +325,10 @@ final class ClusterSearch {
         }
     }
 
-    /** Whether a member has responded recently. That member may delay the join until this node's previous incarnation is removed. */
+    /**
+     * Whether a cluster member has recently sent a probe or a response. That member may delay the join until this
+     * node's previous incarnation is removed.
+     */
     private boolean hasRecentMemberResponse(long nowNanos) {
         return memberRespondedNanos != null
                 && nowNanos - memberRespondedNanos
@@ -408,7 +411,7 @@ final class ClusterSearch {
                         + ", which after a change of IP address takes until DNS caches expire";
     }
 
-    /** Describes why the candidates cannot admit this node; empty if that is not certain. */
+    /** Describes the known obstacles; empty unless a diagnosis has found one or all candidates are incompatible. */
     Optional<String> obstacle() {
         boolean certain = !obstacles.isEmpty() || incompatible.keySet().containsAll(candidates);
         return certain ? describeObstacles() : Optional.empty();

@@ -9,7 +9,7 @@ public interface CoreCluster {
     /**
      * A core node.
      *
-     * @param controlAddress {@code host:port} of its control channel, as in its {@link NodeId}
+     * @param controlAddress {@code host:port} of its Pekko remoting, as in its {@link NodeId}
      * @param linkAddress {@code host:port} of its link port
      */
     record Core(String name, String controlAddress, String linkAddress) {}

@@ -30,7 +30,7 @@ public final class CoreDirectory {
     /** Sorted by address. */
     private List<ClusterPeer> peers = List.of();
 
-    /** The addresses of the members that run a release which this node refuses. */
+    /** The addresses of the reachable members, not downed, that run a release which this node refuses. */
     private List<String> outdated = List.of();
 
     private int probeCursor;
@@ -117,7 +117,7 @@ public final class CoreDirectory {
         greetings.remove(address);
     }
 
-    /** A node has sent or answered a probe. */
+    /** A node has sent or answered a probe. Adopts its epoch if higher, and keeps its greeting if it is a member. */
     public void greetingReceived(String address, CoreGreeting greeting) {
         epoch = Math.max(epoch, greeting.edgeEpoch());
         if (isPeer(address)) {

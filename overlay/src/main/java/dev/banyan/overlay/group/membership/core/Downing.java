@@ -17,8 +17,8 @@ import java.util.TreeSet;
  *   <li>A member that has been unreachable for {@code down-after}, and has not seen recent gossip, is downed, whatever
  *   happens to others meanwhile.
  *   <li>Only the larger partition downs other members. The members of the smaller one down themselves, so a node with a
- *   broken network
- *       loses only its own membership. The lowest address breaks a tie. If both partitions have one member, neither downs
+ *   broken network loses only its own membership. The lowest address breaks a tie. If both partitions have one member,
+ *   neither downs
  *       itself: usually the other has crashed, and otherwise the two find each other again.
  *   <li>A member that only some others cannot reach is alive. It stays until it blocks the removal of another member: a
  *   removal needs gossip to converge, which an unreachable member prevents. Then one end of the broken path is downed,
@@ -28,7 +28,7 @@ import java.util.TreeSet;
  * <p>Not thread-safe. Time never decreases.
  */
 final class Downing {
-    /** Longer than a healthy cluster needs to remove a member that is leaving or was downed. */
+    /** The removal of a leaving or downed member counts as blocked after this time; a healthy cluster needs less. */
     static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(10);
 
     private final long downAfterNanos;
@@ -40,7 +40,7 @@ final class Downing {
     private long anyUnreachableSince = Long.MAX_VALUE;
     private long removalPendingSince = Long.MAX_VALUE;
 
-    /** The members to down, and whether this node downs itself because it is in the smaller partition. */
+    /** The members to down, and whether this node downs itself because it is isolated or in the smaller partition. */
     record Verdict(Set<String> down, boolean downSelf) {
         private static final Verdict NOTHING = new Verdict(Collections.emptySortedSet(), false);
         private static final Verdict DOWN_SELF = new Verdict(Collections.emptySortedSet(), true);

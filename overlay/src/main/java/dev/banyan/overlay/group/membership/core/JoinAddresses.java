@@ -99,8 +99,9 @@ final class JoinAddresses {
     }
 
     /**
-     * This node's position in the order of founding: first the seeds as configured, then the former members by address, so
-     * that all nodes agree. Empty for a new node that is not a seed; it founds a cluster only if it has no seeds.
+     * This node's index (from 0) in the order of founding: first the seeds as configured, then the former members by
+     * address, so that all nodes agree. Empty for a new node that is not a seed; it founds a cluster only if it has no
+     * seeds.
      */
     OptionalInt foundingTurn() {
         return foundingTurn;

@@ -34,7 +34,7 @@ public final class MemberSearch {
         this.self = self;
     }
 
-    /** Returns whether this cluster member may be asked in the current round; if so, counts the question. */
+    /** Counts a question to this address and returns true, unless the round is full or another member is known. */
     public boolean tryReserveQuestion(String address) {
         if (listingHasNamedOthers
                 || !namedInAnswers.isEmpty()

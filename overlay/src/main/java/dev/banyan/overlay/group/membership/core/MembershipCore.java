@@ -473,7 +473,7 @@ public final class MembershipCore {
         return inCluster || !started ? "" : search.describeWait(nowNanos);
     }
 
-    /** Describes why the nodes at the known addresses cannot admit this node; empty if no reason is certain. */
+    /** Describes why this node cannot join; empty for a member. See {@link ClusterSearch#obstacle}. */
     public Optional<String> obstacle() {
         return inCluster ? Optional.empty() : search.obstacle();
     }

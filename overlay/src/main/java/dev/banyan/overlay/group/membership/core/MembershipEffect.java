@@ -17,7 +17,7 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Marks this node as down, so that nobody waits for it; {@link MembershipCore#selfRemoved} follows. */
+    /** Marks this node as down, so that nobody waits for it; {@link MembershipCore#selfRemoved} normally follows. */
     record DownSelf() implements MembershipEffect {}
 
     /** An effect that concerns the whole node, and so is executed outside the ActorSystem. */

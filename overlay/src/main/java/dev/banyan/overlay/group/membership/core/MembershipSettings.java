@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * The settings in {@code banyan.membership}.
  *
- * @param downAfter how long a member may be unreachable before it is downed (removed from the cluster)
+ * @param downAfter how long a member may be unreachable before it is downed (declared dead)
  * @param foundAfter how long a tree's root that has lost its cluster searches for one before it founds a new one; other
  *     nodes derive their delays from this
  * @param probeInterval how often a member sends discovery probes to find other partitions ({@code hail-every})

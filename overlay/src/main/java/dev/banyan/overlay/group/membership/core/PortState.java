@@ -4,8 +4,8 @@ package dev.banyan.overlay.group.membership.core;
 public enum PortState {
     /** Something listens there. */
     OPEN,
-    /** Nothing listens there. */
+    /** The connection was refused, or the host is given as an IP address and is unreachable. */
     CLOSED,
-    /** Inconclusive: the host is unknown or unreachable (DNS may be stale), or a proxy closed the connection. */
+    /** Inconclusive: a host name is unknown or unreachable (DNS may be stale), or a proxy closed the connection. */
     UNCERTAIN
 }

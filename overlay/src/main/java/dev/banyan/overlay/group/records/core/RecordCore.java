@@ -36,7 +36,7 @@ public final class RecordCore {
 
         void delete(RecordId id);
 
-        /** The peer has stored and applied the local records that {@code which} matches. Do not keep the predicate. */
+        /** The peer has stored and applied the local records that {@code isHeld} matches. Do not keep the predicate. */
         void peerHolds(int link, Predicate<RecordStamp> which);
 
         /** Both ends have exchanged all records that they had when the link opened. Called at most once per link. */
@@ -97,7 +97,7 @@ public final class RecordCore {
 
     /**
      * @param stored records that were verified before a restart
-     * @param isValid verifies the signature of a record, and that no revocation has made the record void
+     * @param isValid whether to accept a record: its signature is trusted or endorsed, and it is not void
      */
     public RecordCore(Collection<DurableRecord> stored, Predicate<DurableRecord> isValid, Actions actions) {
         this.isValid = isValid;

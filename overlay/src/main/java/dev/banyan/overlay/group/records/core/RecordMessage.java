@@ -14,7 +14,7 @@ public sealed interface RecordMessage {
     record Summary(String digest) implements RecordMessage {}
 
     /**
-     * The stamps (ID and version) of records that the sender can deliver, but may not have stored yet.
+     * The stamps (ID and version) of records that the sender can deliver, but might not have written to disk yet.
      *
      * @param last whether the sender has now offered all its records
      */

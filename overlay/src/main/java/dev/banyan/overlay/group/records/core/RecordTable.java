@@ -22,7 +22,7 @@ public final class RecordTable {
     /** Maximum number of image records that one node has authored. */
     public static final int IMAGE_QUOTA = 64;
 
-    /** Maximum number of records of one CA, which writes one record per revocation. */
+    /** Maximum number of records of one CA, which writes one per revocation and one per endorsed node. */
     public static final int CA_QUOTA = 100_000;
 
     /** Maximum number of authors. CAs are admitted beyond it. */
@@ -105,7 +105,7 @@ public final class RecordTable {
 
     /**
      * Whether {@link #put} would store this version. An author over its quota keeps the records with the lowest keys,
-     * so that all nodes keep the same ones. A CA's revocations are never evicted; further ones are refused.
+     * so that all nodes keep the same ones. A CA's records are never evicted; further ones are refused.
      */
     boolean admits(RecordStamp stamp) {
         RecordId id = stamp.id();

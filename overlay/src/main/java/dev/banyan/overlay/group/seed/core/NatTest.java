@@ -26,6 +26,7 @@ final class NatTest {
     private enum State {
         UNTESTED,
         BEHIND_NAT,
+        /** Not behind NAT, or the test is disabled. This state is final. */
         REACHABLE
     }
 
@@ -48,7 +49,7 @@ final class NatTest {
     private long nextCheckNanos = TreeProtocol.NEVER;
 
     /**
-     * @param enabled false for a core node, and for an edge node that only dials out
+     * @param enabled false for a core node, and for an edge node that only dials out or has no seeds
      * @param metered whether the node pays for its traffic, and so repeats the test only at the longest interval
      */
     NatTest(boolean enabled, boolean metered, RandomGenerator random) {

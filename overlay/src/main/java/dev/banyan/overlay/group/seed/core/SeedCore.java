@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * Implements both sides of joining a group through a seed, for all groups of one node. The node asks seeds for members ({@link SeedSearch}), and
  * responds to other nodes from its {@link NoticeBoard} and its contacts, the group members that it knows. Roots that
- * announce themselves to the same seed learn of each other, so that their trees merge. A core node sends nothing until
+ * announce themselves to the same seed learn of each other, so that their trees merge. A core node asks no seed until
  * edge nodes have been admitted to its cluster.
  *
  * <p>A pure state machine for one thread: it takes inputs with a monotonic time, and calls {@link Actions}.
@@ -29,7 +29,7 @@ public final class SeedCore {
         /** Sends a request. For a configured seed, {@link SeedCore#unreachable} reports a failure to connect. */
         void ask(SeedAddress seed, SeedMessage message);
 
-        /** Responds over the link on which the request arrived. */
+        /** Sends a response or a {@link SeedMessage.DialBack} over the existing link to the node; never dials. */
         void respond(NodeId to, SeedMessage message);
 
         /** Passes members to a group of this node; see {@code GroupCore.introduced}. */
@@ -239,7 +239,7 @@ public final class SeedCore {
         tick(nowNanos);
     }
 
-    /** The address from which a seed saw this node connect, if the seed could not connect back; otherwise empty. */
+    /** This node's public address if it is known or presumed to be behind NAT ({@link NatTest}); otherwise empty. */
     public String publicAddress() {
         return nat.publicAddress();
     }

@@ -8,6 +8,6 @@ public enum SeedFailure {
     DOWN,
     /** The seed has told the requesting node to wait, and given a reason. */
     DEFERRED,
-    /** The seed has rejected the link, because of the configuration or version of either node. */
+    /** One end has rejected the link, because of the certificate, configuration or version of either node. */
     REJECTED
 }

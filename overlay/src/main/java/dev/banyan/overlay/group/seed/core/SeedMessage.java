@@ -34,7 +34,10 @@ public sealed interface SeedMessage {
         }
     }
 
-    /** Asks whether an edge node would be admitted. The seed responds as to {@link Introduce}, but records nothing. */
+    /**
+     * Asks whether an edge node would be admitted. The seed responds as to {@link Introduce}, but records nothing. Also
+     * serves as a keep-alive, and to test for NAT and for an older release.
+     */
     record Check(long sequence) implements SeedMessage {}
 
     /** Asks the seed to connect to the sender's link port. It names no address: the seed dials the node that the link has authenticated. */

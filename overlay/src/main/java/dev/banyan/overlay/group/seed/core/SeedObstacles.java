@@ -76,7 +76,7 @@ final class SeedObstacles {
         }
     }
 
-    /** Call after a failure. A member of a group needs no seed, but if it reaches none, its tree may be cut off. */
+    /** Call after a failure. Warns if all seeds keep failing: a member needs none, but its tree may be cut off. */
     void warnIfCutOff(long nowNanos, SeedCore.Actions actions) {
         if (isWaiting() || seeds.isEmpty() || !obstacles.keySet().containsAll(seeds)) {
             return;

@@ -33,7 +33,7 @@ final class SeedSearch {
 
     private static final int ASKED_AT_ONCE = 3;
 
-    /** How many seeds a root announces itself to per round: the recommended maximum of core nodes. Beyond that, the seeds take turns. */
+    /** How many seeds a root announces itself to per round: the usual 3 to 7 core nodes. More seeds take turns. */
     private static final int ANNOUNCED_AT_ONCE = 7;
 
     /** How many unanswered requests are remembered. Responses to older ones are ignored. */
@@ -173,7 +173,7 @@ final class SeedSearch {
             fromRemembered = 0;
             nextRoundNanos = nextRoundWhileAttached(nowNanos);
         } else if (answeredInRound) {
-            // The node has contacts and is searching among them, so one seed suffices.
+            // The last round had a response, and the node is searching among the members listed, so one seed suffices.
             fromSeeds = 1;
             fromRemembered = 0;
             nextRoundNanos = nowNanos + Backoff.jittered(BACKOFF.delayNanos(round), random);

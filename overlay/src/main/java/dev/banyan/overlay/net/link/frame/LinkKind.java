@@ -48,10 +48,12 @@ public sealed interface LinkKind {
 
     /**
      * A mail link, which carries the control messages of an edge node in both directions and for all groups. It has no pings. Its
-     * handshake verifies the names of the nodes, but not their incarnations, because a node's incarnation can differ between groups.
+     * handshake verifies the names of the nodes, but not their incarnations, because a node's incarnation can differ
+     * between groups. Dial-backs and the short links of {@code RecordVisits} are also of this kind, with their own
+     * group names.
      */
     record Mail() implements LinkKind {
-        /** The group name in the handshake of a mail link. No real group can have this name. */
+        /** The group name in the handshake of an ordinary mail link. No real group can have this name. */
         public static final String NO_GROUP = "*";
 
         /** The group name in the handshake of a dial-back: a mail link that only tests whether a node is reachable. */

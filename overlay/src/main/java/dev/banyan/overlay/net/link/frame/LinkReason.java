@@ -10,7 +10,7 @@ public enum LinkReason {
     HTTP_REQUEST(2),
     /** The peer started a TLS handshake, but this node uses plain text. */
     TLS_REQUEST(3),
-    /** The hello or its answer could not be read. */
+    /** The hello or its answer is malformed or invalid, or this node's own hello is too long to send. */
     BAD_HANDSHAKE(4),
     /** The nodes have no protocol version in common. */
     VERSION_MISMATCH(5),
@@ -28,11 +28,11 @@ public enum LinkReason {
     TOO_MANY_CONNECTIONS(11),
     /** The acceptor has reached {@code maxPendingHandshakes}. */
     TOO_MANY_HANDSHAKES(12),
-    /** The dialler's reservation of a child slot at the acceptor is unknown or has expired. */
+    /** The acceptor refuses a tree link, for example for an unknown reservation or because no child slot is free. */
     NO_RESERVATION(13),
     /** The acceptor does not know the file transfer that the hello names. */
     UNKNOWN_TRANSFER(14),
-    /** The acceptor has no capacity for this link, for example because it has its maximum number of children. */
+    /** The acceptor has no capacity for this link. This release never sends it; see {@link #NO_RESERVATION}. */
     NO_SLOT(15),
     /** The acceptor is stopping. */
     STOPPING(16),
@@ -52,15 +52,15 @@ public enum LinkReason {
     MALFORMED_FRAME(23),
     /** The connection ended in the middle of a handshake frame. */
     TRUNCATED_FRAME(24),
-    /** The unsent bytes exceeded {@code unsentHardLimit} because the peer does not read. */
+    /** The unsent bytes exceeded {@code unsentHardLimit} plus one data frame, because the peer does not read. */
     PEER_DOES_NOT_READ(25),
-    /** Nothing was received for {@code dead-after}. */
+    /** Nothing was received for {@code dead-after}, plus any allowance for congestion or a shortage of CPU time. */
     SILENT(26),
     /**
      * A well-formed frame violates the protocol of a higher layer, for example by exceeding its flow-control credit.
      */
     PROTOCOL_ERROR(27),
-    /** The acceptor has reached its limit of mail links (edge nodes' control links); the dialler retries later. */
+    /** The acceptor is still starting, or has no room for another mail link; the dialler retries later. */
     BUSY(28),
     /** The certificate of one end has been revoked. */
     REVOKED(29),
@@ -74,7 +74,7 @@ public enum LinkReason {
     CONNECTION_LOST(33),
     /** The connection could not be made for another reason: no route, time-out, unknown host. */
     CONNECT_FAILED(34),
-    /** This node reset the connection without a BYE frame, as a crash would. */
+    /** This node reset the connection without a BYE frame, as a crash would, or stopped before it had connected. */
     ABORTED(35),
     /** A callback or other code on this node threw an unexpected exception, which indicates a programming error. */
     INTERNAL_ERROR(36);

@@ -14,7 +14,7 @@ import dev.banyan.tree.protocol.WireVersions;
  */
 public record Hello(
         int minVersion, int maxVersion, String cluster, String group, NodeId from, NodeId to, LinkKind kind) {
-    /** Whether the link is a mail link, which carries the control messages of an edge node. */
+    /** Whether the link is a mail link of any sort, including a dial-back. */
     public boolean isMail() {
         return kind instanceof LinkKind.Mail;
     }

@@ -16,7 +16,7 @@ public final class Pacer {
         /** The loop on which {@link #granted} is called. */
         EventLoop loop();
 
-        /** Permits the link to send this many bytes now. */
+        /** Permits the link to send this many bytes now. Under a receive limit, covers bytes already read. */
         void granted(int bytes);
 
         /** The link's share of the rate, relative to the other waiting links; 1 to 16. */
@@ -60,7 +60,7 @@ public final class Pacer {
         });
     }
 
-    /** Requests permission to send more bytes. They are granted in one or more calls of {@link Sender#granted}. */
+    /** Requests more bytes, which are granted in one or more calls of {@link Sender#granted}. */
     public void request(Sender sender, int bytes) {
         onLoop(loop, () -> {
             core.request(sender, bytes);

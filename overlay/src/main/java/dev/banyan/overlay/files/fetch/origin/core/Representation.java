@@ -20,7 +20,7 @@ public record Representation(
     /** Identifies content, in combination with its length. */
     public sealed interface Identity {}
 
-    /** The digest that the client requires: {@code sha256:} and 64 hexadecimal digits. */
+    /** The digest that the client requires or a trusted hub states: {@code sha256:} and 64 hexadecimal digits. */
     public record ByDigest(String digest) implements Identity {}
 
     /**
@@ -40,7 +40,7 @@ public record Representation(
         return new Representation(length, Optional.of(other), Optional.empty(), cacheKey());
     }
 
-    /** The digest that the content must have; empty if the client gave none. */
+    /** The digest that the content must have; empty unless the identity is a {@link ByDigest}. */
     public Optional<String> digest() {
         return identity.filter(ByDigest.class::isInstance).map(known -> ((ByDigest) known).digest());
     }

@@ -90,7 +90,7 @@ public record SharingRules(SignatureParameters signatures) {
                 formerKey(request, response, validator.get(), selectors));
     }
 
-    /** Returns the key that earlier Banyan versions use, if different. Theirs names the server of a redirect. */
+    /** Returns the key of earlier Banyan versions, if different. That key includes a redirect target's host. */
     private Optional<String> formerKey(
             OriginRequest request, ResponseHead response, Validator validator, TreeMap<String, String> selectors) {
         TreeMap<String, String> former = new TreeMap<>(selectors);
@@ -102,7 +102,10 @@ public record SharingRules(SignatureParameters signatures) {
                         response.totalLength().orElse(-1)));
     }
 
-    /** Says why a missing length restricts sharing. Only a digest or chunked encoding then reveals truncation. */
+    /**
+     * Returns the restriction for a missing length. Without a digest or chunked encoding, truncation would go
+     * unnoticed, so the text then differs and the content gets no {@link Representation#unsizedCacheKey}.
+     */
     private static String unknownLengthRestriction(OriginRequest request, ResponseHead response) {
         boolean hasEnd = request.digest().isPresent()
                 || response.headerElements("Transfer-Encoding").contains("chunked");
