@@ -94,7 +94,7 @@ final class ChaosRun {
 
     private Outcome run() throws IOException {
         setUp();
-        injectFaults();
+        injectFaultsAndAwaitWorkloads();
         recorder.add("", new Incident.Healed());
         long healedAt = recorder.now();
         Verdict verdict = awaitConvergence();
@@ -125,21 +125,21 @@ final class ChaosRun {
         workloads.start(neverRestarted);
     }
 
-    private void injectFaults() {
+    private void injectFaultsAndAwaitWorkloads() {
         Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
         kinds.retainAll(options.faults());
         kinds.removeAll(assignment.unavailable().keySet());
         FaultInjector injector = new FaultInjector(cluster, recorder, faultPeriod, kinds);
         List<CompletableFuture<Void>> tasks = new ArrayList<>();
-        AtomicInteger requiredFaultsLeft = new AtomicInteger();
+        AtomicInteger essentialFaultsLeft = new AtomicInteger();
         for (List<PlannedFault> sequence :
                 FaultPlan.of(options.seed(), options.nodes(), options.steady(), options.duration(), kinds)) {
-            int requiredFaultCount = FaultPlan.essentialCount(sequence);
-            requiredFaultsLeft.addAndGet(requiredFaultCount);
+            int essentialFaultCount = FaultPlan.essentialCount(sequence);
+            essentialFaultsLeft.addAndGet(essentialFaultCount);
             tasks.add(Parallel.start("faults", () -> {
-                injector.run(sequence.subList(0, requiredFaultCount));
-                requiredFaultsLeft.addAndGet(-requiredFaultCount);
-                injector.run(sequence.subList(requiredFaultCount, sequence.size()));
+                injector.run(sequence.subList(0, essentialFaultCount));
+                essentialFaultsLeft.addAndGet(-essentialFaultCount);
+                injector.run(sequence.subList(essentialFaultCount, sequence.size()));
             }));
         }
         Build upgrade = assignment.upgrade();
@@ -148,7 +148,7 @@ final class ChaosRun {
         }
         long start = recorder.now();
         for (long seconds = 0;
-                seconds < options.seconds() || requiredFaultsLeft.get() > 0;
+                seconds < options.seconds() || essentialFaultsLeft.get() > 0;
                 seconds = (recorder.now() - start) / 1000) {
             progress = new Progress(Math.min((int) seconds, progress.total()), progress.total(), "injecting faults");
             superviseAndPause(tasks);

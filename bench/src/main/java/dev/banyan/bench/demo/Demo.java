@@ -121,7 +121,7 @@ public final class Demo {
         formation.awaitWholeTree(nodes);
         nodes.forEach(node -> node.group().tree().thenAccept(history::addSnapshot));
         showTree("Tree, with the measured round-trip time to each parent:", nodes);
-        String digest = join(sha256);
+        String digest = awaitDigest(sha256);
         KillPlan kills = new KillPlan(options.kills(), options.seed());
         DemoTransfer.Outcome delivery = new DemoTransfer(nodes, kills, history, screen, waits).run(file, fileBytes);
         List<DemoNode> survivors = nodes.stream().filter(DemoNode::alive).toList();
@@ -218,7 +218,7 @@ public final class Demo {
         }
     }
 
-    private static String join(CompletableFuture<String> digest) {
+    private static String awaitDigest(CompletableFuture<String> digest) {
         try {
             return digest.join();
         } catch (CompletionException e) {

@@ -38,7 +38,7 @@ final class DemoTransfer {
     /**
      * The result of the transfer.
      *
-     * @param transfer the transfer's ID
+     * @param transferId the transfer's ID
      * @param elapsed from the call of send until the transfer had ended on every survivor, or until the timeout
      * @param killed the killed nodes, in the order of the kills
      * @param stretches each receiver's delay along the tree divided by its direct delay, ascending; measured right
@@ -47,7 +47,7 @@ final class DemoTransfer {
      * @param problems the reasons for a failure; empty on success
      */
     record Outcome(
-            String transfer,
+            String transferId,
             Duration elapsed,
             List<DemoNode> killed,
             List<Double> stretches,

@@ -39,6 +39,7 @@ final class TreeHistory {
 
         /** The loss of the parent that has not been repaired yet; null if there is none. */
         private OverlayEvent.@Nullable Orphaned orphanedEvent;
+
         private int orphanedCount;
         private int reattachedCount;
         private Duration slowestRepair = Duration.ZERO;

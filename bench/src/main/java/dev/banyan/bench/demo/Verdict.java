@@ -38,14 +38,14 @@ final class Verdict {
             DemoTransfer.Outcome delivery, List<String> treeProblems, Path file, long fileBytes, String sha256) {
         List<DemoNode> survivors = nodes.stream().filter(DemoNode::alive).toList();
         Map<String, String> defects =
-                CopyVerifier.findDefects(expectedPaths(survivors, delivery.transfer(), file), sha256);
+                CopyVerifier.findDefects(expectedPaths(survivors, delivery.transferId(), file), sha256);
         List<String> problems = new ArrayList<>(delivery.problems());
         problems.addAll(treeProblems);
         survivors.stream()
                 .filter(node -> defects.containsKey(node.name()))
                 .limit(Names.LISTED_MAX)
                 .forEach(node -> problems.add(
-                        node.city() + " " + defects.get(node.name()) + describeStatus(node, delivery.transfer())));
+                        node.city() + " " + defects.get(node.name()) + describeStatus(node, delivery.transferId())));
         if (defects.size() > Names.LISTED_MAX) {
             problems.add(Format.count(defects.size() - Names.LISTED_MAX, "more survivor has", "more survivors have")
                     + " no correct copy");
@@ -56,10 +56,10 @@ final class Verdict {
     }
 
     /** Returns where each survivor should have the file, by node name. For the source, that is the original. */
-    private Map<String, Path> expectedPaths(List<DemoNode> survivors, String transfer, Path file) {
+    private Map<String, Path> expectedPaths(List<DemoNode> survivors, String transferId, Path file) {
         Map<String, Path> copies = new LinkedHashMap<>();
         for (DemoNode node : survivors) {
-            String name = node.statusOf(transfer)
+            String name = node.statusOf(transferId)
                     .map(TransferStatus::fileName)
                     .orElse(file.getFileName().toString());
             copies.put(
@@ -69,8 +69,8 @@ final class Verdict {
         return copies;
     }
 
-    private static String describeStatus(DemoNode node, String transfer) {
-        return node.statusOf(transfer)
+    private static String describeStatus(DemoNode node, String transferId) {
+        return node.statusOf(transferId)
                 .map(s -> "; it reports " + s.state() + " with " + Format.bytes(s.verifiedBytes())
                         + (s.detail().isEmpty() ? "" : ", " + s.detail()))
                 .orElse("; it does not know the transfer");
@@ -79,11 +79,11 @@ final class Verdict {
     private DemoReport report(DemoTransfer.Outcome delivery, List<DemoNode> survivors, int verified, long fileBytes) {
         long sentBytes = delivery.result()
                 .map(TransferResult::bytesSent)
-                .or(() -> nodes.getFirst().statusOf(delivery.transfer()).map(TransferStatus::bytesSent))
+                .or(() -> nodes.getFirst().statusOf(delivery.transferId()).map(TransferStatus::bytesSent))
                 .orElse(0L);
         Duration stall = survivors.stream()
                 .filter(node -> node != nodes.getFirst())
-                .flatMap(node -> node.statusOf(delivery.transfer()).stream())
+                .flatMap(node -> node.statusOf(delivery.transferId()).stream())
                 .map(TransferStatus::longestStall)
                 .max(Duration::compareTo)
                 .orElse(Duration.ZERO);

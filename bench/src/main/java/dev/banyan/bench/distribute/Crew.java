@@ -46,7 +46,7 @@ abstract class Crew<H extends Crew.Recipient> {
     final List<Worker<H>> hosts = new ArrayList<>();
     final Path root;
     private final Harness harness;
-    private int sentFiles;
+    private int sentFileCount;
 
     Crew(Contestant contestant, Testbed testbed) {
         this.contestant = contestant;
@@ -168,7 +168,7 @@ abstract class Crew<H extends Crew.Recipient> {
 
     /** Hard-links the file under a new name, because recipients would skip a name that they have received. */
     final Path linkUnderNewName(Path file) {
-        Path name = root.resolve("file-" + ++sentFiles);
+        Path name = root.resolve("file-" + ++sentFileCount);
         try {
             Files.createLink(name, file);
             return name;

@@ -46,7 +46,7 @@ public final class NetworksChart {
     /** A tool's name in the chart, and its bar colour. The palette is Okabe-Ito, for colour-blind readers. */
     private record Series(String name, String colour) {}
 
-    private final StringJoiner shapes = new StringJoiner("\n");
+    private final StringJoiner svgElements = new StringJoiner("\n");
     private final double pixelsPerSecond;
 
     private NetworksChart(NetworksReport report) {
@@ -81,7 +81,7 @@ public final class NetworksChart {
                 top + GAP,
                 TITLE,
                 report.networks().stream().map(NetworksChart::describe).collect(Collectors.joining("\n")),
-                chart.shapes);
+                chart.svgElements);
     }
 
     private void drawHeader() {
@@ -115,7 +115,7 @@ public final class NetworksChart {
         String weight = tool == Tool.BANYAN ? BOLD : "";
         int length = barLength(result.seconds());
         drawText(BARS_LEFT - GAP, rowTop, RIGHT_ALIGNED + weight, series.name());
-        shapes.add(String.format(
+        svgElements.add(String.format(
                 Locale.ROOT,
                 "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"/>",
                 BARS_LEFT,
@@ -134,7 +134,7 @@ public final class NetworksChart {
     }
 
     private void drawText(int x, int rowTop, String attributes, String text) {
-        shapes.add(String.format(
+        svgElements.add(String.format(
                 Locale.ROOT,
                 "<text x=\"%d\" y=\"%d\"%s>%s</text>",
                 x,
@@ -144,7 +144,7 @@ public final class NetworksChart {
     }
 
     private void drawLine(int x1, int y1, int x2, int y2, String style) {
-        shapes.add(String.format(
+        svgElements.add(String.format(
                 Locale.ROOT, "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" %s/>", x1, y1, x2, y2, style));
     }
 

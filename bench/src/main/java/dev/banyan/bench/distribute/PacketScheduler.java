@@ -35,8 +35,8 @@ final class PacketScheduler<P> {
     private final List<AccessLink> hosts;
     private final double loss;
     private final SplittableRandom random = new SplittableRandom(1);
-    private final List<Link> uplinks = new ArrayList<>();
-    private final List<Link> downlinks = new ArrayList<>();
+    private final List<LinkQueue> uplinks = new ArrayList<>();
+    private final List<LinkQueue> downlinks = new ArrayList<>();
 
     /** Bounded by the rates, the delays and the queue capacities. */
     private final Queue<InFlight<P>> inFlight = new PriorityQueue<>(Comparator.comparingLong(InFlight::dueNanos));
@@ -49,8 +49,8 @@ final class PacketScheduler<P> {
                 hosts.stream().mapToLong(AccessLink::delayNanos).max().orElse(0);
         for (AccessLink host : hosts) {
             long queueNanos = Math.max(QUEUE_NANOS_MIN, 2 * (host.delayNanos() + farthestNanos));
-            uplinks.add(new Link(host.rates().uplinkBitsPerSecond(), queueNanos));
-            downlinks.add(new Link(host.rates().downlinkBitsPerSecond(), queueNanos));
+            uplinks.add(new LinkQueue(host.rates().uplinkBitsPerSecond(), queueNanos));
+            downlinks.add(new LinkQueue(host.rates().downlinkBitsPerSecond(), queueNanos));
         }
     }
 
@@ -61,7 +61,7 @@ final class PacketScheduler<P> {
     }
 
     void send(long nowNanos, int from, int to, int bytes, P packet) {
-        Link uplink = uplinks.get(from);
+        LinkQueue uplink = uplinks.get(from);
         if (uplink.offer(nowNanos, bytes) && random.nextDouble() >= loss) {
             long delayNanos = hosts.get(from).delayNanos() + hosts.get(to).delayNanos();
             inFlight.add(new InFlight<>(uplink.emptyAtNanos + delayNanos, to, bytes, false, packet));
@@ -76,7 +76,7 @@ final class PacketScheduler<P> {
             if (next.inDownlink()) {
                 return next.packet();
             }
-            Link downlink = downlinks.get(next.to());
+            LinkQueue downlink = downlinks.get(next.to());
             if (downlink.offer(next.dueNanos(), next.bytes())) {
                 inFlight.add(new InFlight<>(downlink.emptyAtNanos, next.to(), next.bytes(), true, next.packet()));
             }
@@ -98,13 +98,13 @@ final class PacketScheduler<P> {
         return downlinks.stream().map(link -> link.acceptedBytes).toList();
     }
 
-    private static final class Link {
+    private static final class LinkQueue {
         private final long queueNanos;
         private long bitsPerSecond;
         private long emptyAtNanos;
         private long acceptedBytes;
 
-        Link(long bitsPerSecond, long queueNanos) {
+        LinkQueue(long bitsPerSecond, long queueNanos) {
             this.bitsPerSecond = bitsPerSecond;
             this.queueNanos = queueNanos;
         }

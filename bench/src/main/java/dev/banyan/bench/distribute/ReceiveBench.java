@@ -15,7 +15,7 @@ import java.util.List;
  */
 public final class ReceiveBench {
     /** The recipients in a chain: the measured relay and its child. */
-    private static final int RECEIVERS = 2;
+    private static final int RECIPIENTS = 2;
 
     /** Warm-up ends after this many consecutive turns with negligible JIT compilation; high, as turns are short. */
     private static final int SETTLED_TURNS = 10;
@@ -49,11 +49,11 @@ public final class ReceiveBench {
     }
 
     private Crew<?> startCrew(Contestant contestant, Harness harness) {
-        progress(0, contestant.label() + ": starting " + (RECEIVERS + 1) + " processes");
+        progress(0, contestant.label() + ": starting " + (RECIPIENTS + 1) + " processes");
         Crew.Testbed testbed = new Crew.Testbed(BenchHosts.LOOPBACK, harness);
         return contestant == Contestant.BANYAN
-                ? new GroupCrew(contestant, testbed, true).start(RECEIVERS)
-                : contestant.start(testbed, RECEIVERS);
+                ? new GroupCrew(contestant, testbed, true).start(RECIPIENTS)
+                : contestant.start(testbed, RECIPIENTS);
     }
 
     private void warmUp(String name, Crew<?> crew, Path file) {

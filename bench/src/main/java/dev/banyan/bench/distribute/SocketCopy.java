@@ -32,11 +32,11 @@ public final class SocketCopy implements Crew.Recipient {
     private CompletableFuture<Long> arrivalNanos = new CompletableFuture<>();
 
     /** Starts sending a file to all targets at once, and returns the {@link System#nanoTime} of the start. */
-    public long send(Path file, List<InetSocketAddress> targets, boolean hashed) {
+    public long send(Path file, List<InetSocketAddress> targets, boolean computeSha256) {
         long startNanos = System.nanoTime();
         for (InetSocketAddress target : targets) {
             Parallel.startDaemon(
-                    "to-" + target, hashed ? () -> sendHashing(file, target) : () -> sendPlain(file, target));
+                    "to-" + target, computeSha256 ? () -> sendHashing(file, target) : () -> sendPlain(file, target));
         }
         return startNanos;
     }
@@ -46,8 +46,9 @@ public final class SocketCopy implements Crew.Recipient {
      *
      * @param next the recipient to forward it to; null for none
      */
-    public InetSocketAddress listen(String host, Expected file, @Nullable InetSocketAddress next) throws IOException {
-        ServerSocketChannel listening = ServerSocketChannel.open().bind(new InetSocketAddress(host, 0));
+    public InetSocketAddress listen(String address, Expected file, @Nullable InetSocketAddress next)
+            throws IOException {
+        ServerSocketChannel listening = ServerSocketChannel.open().bind(new InetSocketAddress(address, 0));
         MessageDigest digest = file.hashed() ? Sha256.create() : null;
         CompletableFuture<Long> complete = new CompletableFuture<>();
         arrivalNanos = complete;
@@ -62,7 +63,7 @@ public final class SocketCopy implements Crew.Recipient {
                 complete.complete(System.nanoTime());
             }
         });
-        return new InetSocketAddress(host, Loopback.port(listening));
+        return new InetSocketAddress(address, Loopback.port(listening));
     }
 
     /** Waits for the file of the latest {@link #listen} call. Ignores {@code name}. */

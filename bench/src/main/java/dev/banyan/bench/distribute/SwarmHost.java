@@ -27,7 +27,7 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
      */
     private static final String DONE_FILE = "1";
 
-    private static final String LOG = "client.log";
+    private static final String LOG_FILE = "client.log";
 
     /** The system's interpreter, for which Linux distributions package libtorrent's Python bindings. */
     private static final String PYTHON = "/usr/bin/python3";
@@ -113,11 +113,11 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
                         isSeeder ? "--bt-seed-unverified=true" : "--on-bt-download-complete=touch",
                         torrent);
         ProcessBuilder builder = ChildProcess.isolated(command).directory(directory.toFile());
-        process = ChildProcess.start(client.label(), builder, directory.resolve(LOG));
+        process = ChildProcess.start(client.label(), builder, directory.resolve(LOG_FILE));
     }
 
     private String readLog() throws IOException {
-        return Files.readString(directory.resolve(LOG)).strip();
+        return Files.readString(directory.resolve(LOG_FILE)).strip();
     }
 
     @Override

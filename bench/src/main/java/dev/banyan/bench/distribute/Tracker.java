@@ -39,8 +39,8 @@ final class Tracker implements AutoCloseable {
     }
 
     /** Waits for the first announcement, and returns false on timeout. */
-    boolean awaitAnnouncement(long seconds) throws InterruptedException {
-        return firstAnnouncement.await(seconds, TimeUnit.SECONDS);
+    boolean awaitAnnouncement(long timeoutSeconds) throws InterruptedException {
+        return firstAnnouncement.await(timeoutSeconds, TimeUnit.SECONDS);
     }
 
     private void announce(HttpExchange exchange) throws IOException {

@@ -22,7 +22,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     /** The memory of a JVM without nodes: classes, compiled code and stacks. */
     private static final long JVM_BYTES = 200 * MIB;
 
-    private static final long NODE_BYTES = 4 * MIB;
+    private static final long NODE_BASE_BYTES = 4 * MIB;
     /** The default of {@code banyan.bulk.hot-bytes}: the maximum number of bytes of a file that a node caches. */
     private static final long CACHE_BYTES = 32 * MIB;
 
@@ -56,13 +56,13 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     }
 
     private static long nodeBytes(long fileBytes) {
-        return NODE_BYTES + Math.min(fileBytes, CACHE_BYTES);
+        return NODE_BASE_BYTES + Math.min(fileBytes, CACHE_BYTES);
     }
 
     /** Returns the options of a JVM whose heap is sized for several nodes. The maximum heap size also limits direct memory. */
     static Jvm sharedJvmOptions(int nodes, long fileBytes) {
         // Start with a large heap: each enlargement takes a full collection, which pauses all nodes of the JVM.
-        long initialBytes = 32 * MIB + nodes * NODE_BYTES / 2;
+        long initialBytes = 32 * MIB + nodes * NODE_BASE_BYTES / 2;
         long maxBytes = 2 * (JVM_BYTES + nodes * nodeBytes(fileBytes));
         return Jvm.tuned("-Xms" + initialBytes / MIB + "m", "-Xmx" + maxBytes / MIB + "m");
     }

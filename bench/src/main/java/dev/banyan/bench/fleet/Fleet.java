@@ -24,11 +24,11 @@ import java.util.function.Function;
 
 /** The running nodes of {@code bench fleet}. Phases use it to start, kill, query and wait for the nodes. Not thread-safe. */
 final class Fleet {
-    private static final Duration TICK = Duration.ofSeconds(1);
-    /** Polling backs off from this to {@link #TICK}, so that short steps are timed more precisely. */
-    private static final Duration FIRST_POLL = Duration.ofMillis(125);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    /** Polling backs off from this to {@link #POLL_INTERVAL}, so that short steps are timed more precisely. */
+    private static final Duration FIRST_POLL_INTERVAL = Duration.ofMillis(125);
     /** Polling intervals are multiplied by the JVM count divided by this, as requests burden standalone nodes. */
-    private static final int JVMS_POLLED_PER_TICK = 10;
+    private static final int JVMS_POLLED_PER_INTERVAL = 10;
 
     private final Layout layout;
     private final Processes processes;
@@ -162,7 +162,7 @@ final class Fleet {
         String source = layout.source();
         Processes.Running process = Objects.requireNonNull(processes.running().get(layout.sourceJvm()));
         // The node's own timeout should expire first, because its error message is more specific.
-        double deadline = now() + timeout.plus(TICK.multipliedBy(2)).toMillis() / 1e3;
+        double deadline = now() + timeout.plus(POLL_INTERVAL.multipliedBy(2)).toMillis() / 1e3;
         return awaitResponse(
                 source + ": " + what, process.submit(nodes -> query.apply(nodes.member(source))), deadline);
     }
@@ -174,7 +174,7 @@ final class Fleet {
     private <R> R awaitResponse(String what, CompletableFuture<R> response, double deadline) {
         while (true) {
             try {
-                return response.get(TICK.toMillis(), TimeUnit.MILLISECONDS);
+                return response.get(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 sampleCpuSeconds();
                 if (now() > deadline) {
@@ -202,8 +202,8 @@ final class Fleet {
      */
     double await(String goal, Function<Snapshot, Optional<String>> obstacle) {
         double deadline = now() + timeout.toMillis() / 1e3;
-        int scale = Math.max(1, pids().size() / JVMS_POLLED_PER_TICK);
-        Backoff polls = Backoff.of(FIRST_POLL.multipliedBy(scale), TICK.multipliedBy(scale));
+        int scale = Math.max(1, pids().size() / JVMS_POLLED_PER_INTERVAL);
+        Backoff polls = Backoff.of(FIRST_POLL_INTERVAL.multipliedBy(scale), POLL_INTERVAL.multipliedBy(scale));
         for (long pause = polls.firstNanos(); ; pause = polls.nextNanos(pause)) {
             Optional<String> lacking = obstacle.apply(sample());
             sampleCpuSeconds();
@@ -242,7 +242,7 @@ final class Fleet {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
             progress.accept(what + ", " + Format.estimate(left / 1e9) + " left");
-            Pause.of(Duration.ofNanos(Math.min(left, TICK.toNanos())));
+            Pause.of(Duration.ofNanos(Math.min(left, POLL_INTERVAL.toNanos())));
             sampleCpuSeconds();
         }
     }

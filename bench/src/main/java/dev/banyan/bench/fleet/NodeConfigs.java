@@ -64,10 +64,12 @@ final class NodeConfigs {
             }
         }
         if (options.phases().contains(Phase.KILL)) {
-            of(layout.preferredRoot()).put("banyan.tree.root-preference", 1);
+            settingsOf(layout.preferredRoot()).put("banyan.tree.root-preference", 1);
         }
         if (options.phases().contains(Phase.DURABLE)) {
-            layout.stores().forEach(store -> of(store).put("banyan.topic.durable", List.of(FleetMember.DURABLE_TOPIC)));
+            layout.stores()
+                    .forEach(
+                            store -> settingsOf(store).put("banyan.topic.durable", List.of(FleetMember.DURABLE_TOPIC)));
         }
         if (nodeOptions.tls()) {
             Certificates authority = new Certificates(directory.directory("certificates"));
@@ -82,7 +84,7 @@ final class NodeConfigs {
     }
 
     /** Returns a node's settings, with fully qualified keys. */
-    Map<String, Object> of(String node) {
+    Map<String, Object> settingsOf(String node) {
         return Objects.requireNonNull(byNode.get(node), node);
     }
 

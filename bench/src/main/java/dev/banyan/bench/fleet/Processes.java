@@ -84,14 +84,15 @@ final class Processes {
     long start(Layout.Jvm jvm) {
         harness.requireNotEnded();
         String logName = jvm.name() + "." + startCounts.merge(jvm.name(), 1, Integer::sum);
-        Running started = installation == null ? embedded(jvm, logName) : standalone(installation, jvm.name(), logName);
+        Running started =
+                installation == null ? startEmbedded(jvm, logName) : startStandalone(installation, jvm.name(), logName);
         running.put(jvm, started);
         return started.process().pid();
     }
 
-    private Running embedded(Layout.Jvm jvm, String logName) {
+    private Running startEmbedded(Layout.Jvm jvm, String logName) {
         Map<String, Map<String, Object>> settings = new LinkedHashMap<>();
-        jvm.nodes().forEach(node -> settings.put(node, configs.of(node)));
+        jvm.nodes().forEach(node -> settings.put(node, configs.settingsOf(node)));
         List<String> commandPrefix =
                 network.map(hosts -> hosts.runner(jvm.side())).orElse(List.of());
         Jvm launchOptions = Capacity.sharedJvmOptions(jvm.nodes().size(), options.fileBytes());
@@ -99,9 +100,9 @@ final class Processes {
                 harness.startWorker(logName, launchOptions.on(commandPrefix), () -> NodeSet.embedded(settings)));
     }
 
-    private Running standalone(Installation build, String name, String logName) {
+    private Running startStandalone(Installation build, String name, String logName) {
         NodeLauncher launcher =
-                new NodeLauncher(name, build, List.of(), configs.directoryOf(name)).configure(configs.of(name));
+                new NodeLauncher(name, build, List.of(), configs.directoryOf(name)).configure(configs.settingsOf(name));
         StandaloneNode node = new StandaloneNode(launcher, harness.log(logName), "--log-level", "warn");
         NodeSet nodes = new NodeSet();
         nodes.add(name, node);

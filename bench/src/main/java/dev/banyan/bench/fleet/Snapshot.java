@@ -75,10 +75,12 @@ record Snapshot(Map<String, NodeSample> nodes) {
     }
 
     /** Describes how many of {@code total} nodes have reached a goal, and lists the lagging nodes; empty if none lags. */
-    static Optional<String> describeShortfall(int total, String goal, String label, List<String> lagging) {
+    static Optional<String> describeShortfall(
+            int total, String reachedPhrase, String laggingLabel, List<String> lagging) {
         return lagging.isEmpty()
                 ? Optional.empty()
-                : Optional.of((total - lagging.size()) + " of " + total + " " + goal + namesClause(label, lagging));
+                : Optional.of((total - lagging.size()) + " of " + total + " " + reachedPhrase
+                        + namesClause(laggingLabel, lagging));
     }
 
     /** Formats the first few names as a clause to append to a message; empty if there are none. */

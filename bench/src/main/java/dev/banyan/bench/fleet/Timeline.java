@@ -23,7 +23,7 @@ final class Timeline {
     private final List<FleetReport.Census> census = new ArrayList<>();
     private final Map<String, Integer> socketPeaks = new TreeMap<>();
     private double lastSampleSeconds;
-    private double recordedCpuSeconds;
+    private double cpuSecondsAtLastSample;
 
     /** Returns the seconds since the start of the run. */
     double elapsedSeconds() {
@@ -37,9 +37,10 @@ final class Timeline {
         double now = elapsedSeconds();
         if (now - lastSampleSeconds >= CPU_INTERVAL_SECONDS_MIN) {
             cpu.add(new FleetReport.Cpu(
-                    Summary.round(now, 1), Summary.round((total - recordedCpuSeconds) / (now - lastSampleSeconds), 2)));
+                    Summary.round(now, 1),
+                    Summary.round((total - cpuSecondsAtLastSample) / (now - lastSampleSeconds), 2)));
             lastSampleSeconds = now;
-            recordedCpuSeconds = total;
+            cpuSecondsAtLastSample = total;
         }
         return total;
     }

@@ -157,7 +157,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
 
     @Override
     public Members members() {
-        int roundTrips = await(member().roundTrips()).size();
+        int roundTrips = awaitWithoutTimeout(member().roundTrips()).size();
         return new Members(names(), roundTrips);
     }
 
@@ -168,7 +168,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
 
     @Override
     public List<String> surveyedNames() {
-        return await(member().survey()).members().stream()
+        return awaitWithoutTimeout(member().survey()).members().stream()
                 .map(TreeSurvey.Member::name)
                 .toList();
     }
@@ -190,7 +190,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
         if (!progress.done()) {
             return new Sending(false, progress.verified(), progress.verifiedBytes(), progress.bytesSent(), Map.of());
         }
-        TransferResult result = await(latest.completion());
+        TransferResult result = awaitWithoutTimeout(latest.completion());
         Map<String, String> missing = new TreeMap<>();
         result.missing().forEach(member -> missing.put(member.member(), member.outcome() + " " + member.detail()));
         return new Sending(true, (int) result.verified(), progress.verifiedBytes(), result.bytesSent(), missing);
@@ -221,12 +221,15 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     public Acknowledged publish(int subscribers, Duration timeout) {
         Publisher<String> publisher = group().topic(FLEET_NAME, TopicCodec.text())
                 .publisher(PublisherOptions.defaults().withAck(Ack.ALL).withTimeout(timeout));
-        await(publisher.awaitSubscribers(subscribers, timeout));
+        awaitWithoutTimeout(publisher.awaitSubscribers(subscribers, timeout));
         List<CompletionStage<Receipt>> receipts = IntStream.rangeClosed(1, MessageCheck.MESSAGES)
                 .mapToObj(number -> publisher.publish(MessageCheck.message(number)))
                 .toList();
-        Receipt last = receipts.stream().map(EmbeddedNode::await).toList().get(receipts.size() - 1);
-        await(publisher.close());
+        Receipt last = receipts.stream()
+                .map(EmbeddedNode::awaitWithoutTimeout)
+                .toList()
+                .get(receipts.size() - 1);
+        awaitWithoutTimeout(publisher.close());
         return new Acknowledged(
                 last.number(),
                 last.members(),
@@ -246,7 +249,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
 
     @Override
     public void putState(String value) {
-        await(table().put(value));
+        awaitWithoutTimeout(table().put(value));
     }
 
     @Override
@@ -256,12 +259,12 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
 
     @Override
     public void deploy(Path directory, DeployOptions options) {
-        await(group().deployments().deploy(directory, FLEET_NAME, options));
+        awaitWithoutTimeout(group().deployments().deploy(directory, FLEET_NAME, options));
     }
 
     @Override
     public DeploymentReport deployment() {
-        return DeploymentReport.of(await(group().deployments().status(FLEET_NAME)));
+        return DeploymentReport.of(awaitWithoutTimeout(group().deployments().status(FLEET_NAME)));
     }
 
     private StateTable<String> table() {
@@ -269,7 +272,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     }
 
     /** Waits indefinitely, because the benchmark applies a timeout to the whole request. */
-    private static <T> T await(CompletionStage<T> stage) {
+    private static <T> T awaitWithoutTimeout(CompletionStage<T> stage) {
         return stage.toCompletableFuture().join();
     }
 }

@@ -91,10 +91,10 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
         Shell.run("ip", "-n", switchNamespace, "link", "add", "br0", "type", "bridge");
         Shell.run("ip", "-n", switchNamespace, "link", "set", "br0", "up");
         for (int i = 0; i < count; i++) {
-            String host = namePrefix + i;
+            String namespace = namePrefix + i;
             String port = switchPort(i);
-            Shell.run("ip", "netns", "add", host);
-            hostNamespaces.add(host);
+            Shell.run("ip", "netns", "add", namespace);
+            hostNamespaces.add(namespace);
             Shell.run(
                     "ip",
                     "link",
@@ -108,13 +108,13 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
                     "name",
                     "eth0",
                     "netns",
-                    host);
-            Shell.run("ip", "-n", host, "address", "add", address(i) + "/16", "dev", "eth0");
-            Shell.run("ip", "-n", host, "link", "set", "lo", "up");
-            Shell.run("ip", "-n", host, "link", "set", "eth0", "up");
-            Shell.run("ip", "netns", "exec", host, "sh", "-c", SELECT_RENO);
+                    namespace);
+            Shell.run("ip", "-n", namespace, "address", "add", address(i) + "/16", "dev", "eth0");
+            Shell.run("ip", "-n", namespace, "link", "set", "lo", "up");
+            Shell.run("ip", "-n", namespace, "link", "set", "eth0", "up");
+            Shell.run("ip", "netns", "exec", namespace, "sh", "-c", SELECT_RENO);
             Shell.run("ip", "-n", switchNamespace, "link", "set", port, "master", "br0", "up");
-            uplinkQdiscs.apply(i).forEach(qdisc -> addQdisc(host, "eth0", qdisc));
+            uplinkQdiscs.apply(i).forEach(qdisc -> addQdisc(namespace, "eth0", qdisc));
             downlinkQdiscs.apply(i).forEach(qdisc -> addQdisc(switchNamespace, port, qdisc));
         }
     }
@@ -174,7 +174,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
      */
     static List<List<String>> qdiscs(BitRate rate, Duration delay) {
         long burst = Math.max(BURST_BYTES_MIN, rate.bitsPerSecond() / 8 * BURST.toMillis() / 1000);
-        List<String> limit = List.of(
+        List<String> tbf = List.of(
                 "handle",
                 "2:",
                 "tbf",
@@ -185,7 +185,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
                 "latency",
                 QUEUE_TIME_MAX);
         if (delay.isZero()) {
-            return List.of(concat(List.of("root"), limit));
+            return List.of(concat(List.of("root"), tbf));
         }
         String millis = String.format(Locale.ROOT, "%.3fms", delay.toNanos() / 1e6);
         return List.of(
@@ -198,7 +198,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
                         millis,
                         "limit",
                         Integer.toString(NETEM_QUEUE_PACKETS_MAX)),
-                concat(List.of("parent", "1:1"), limit));
+                concat(List.of("parent", "1:1"), tbf));
     }
 
     private static List<String> concat(List<String> parent, List<String> qdisc) {

@@ -9,13 +9,13 @@ import java.util.Random;
 
 /** Generates reproducible input files, and verifies their copies. Failures throw a {@link BenchException}. */
 public final class RandomFile {
-    private static final int SEED = 1;
+    private static final int DEFAULT_SEED = 1;
     private static final int BLOCK_BYTES = 1 << 16;
 
     private RandomFile() {}
 
     public static void write(Path file, long bytes) {
-        write(file, bytes, SEED);
+        write(file, bytes, DEFAULT_SEED);
     }
 
     /** Writes a file whose content depends on the seed. */

@@ -77,7 +77,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {"0:success", "1:failure", "2:invalid usage or settings", "130:interrupted"})
 public final class Main implements Runnable {
     /** The commands of this module, in the order of the help. */
-    private static final List<CommandGroup> GROUPS = ownGroups();
+    private static final List<CommandGroup> OWN_GROUPS = ownGroups();
 
     @Option(
             names = "--log-level",
@@ -193,7 +193,7 @@ public final class Main implements Runnable {
 
     /** Returns the commands of this module and of every {@link CommandProvider}, in the order of the help. */
     public static List<CommandGroup> groups() {
-        List<CommandGroup> all = new ArrayList<>(GROUPS);
+        List<CommandGroup> all = new ArrayList<>(OWN_GROUPS);
         for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
             // Insert before "Other commands", which stays the last group.
             all.add(all.size() - 1, provider.commands());
@@ -209,7 +209,7 @@ public final class Main implements Runnable {
         if (args.length == 0 || args[0].equals("completion") || args[0].equals("help")) {
             return Optional.empty();
         }
-        return groupWithOnly(args[0], GROUPS).or(() -> groupWithOnly(args[0], groups()));
+        return groupWithOnly(args[0], OWN_GROUPS).or(() -> groupWithOnly(args[0], groups()));
     }
 
     private static Optional<CommandGroup> groupWithOnly(String name, List<CommandGroup> groups) {

@@ -141,7 +141,7 @@ final class ReceiptLedger {
                 boolean isSubscribed = node.isReadyFor(receipt.stream().topic());
                 boolean hasMessage = status == null
                         ? node.live().inspection().isArchived(receipt.stream())
-                        : status.have() >= expectation.end();
+                        : status.logEnd() >= expectation.end();
                 // A member that has unsubscribed in the meantime need not have the message.
                 if (isSubscribed && !hasMessage && violation.isEmpty()) {
                     violation = Optional.of(receipt + " although " + member + " has " + status);

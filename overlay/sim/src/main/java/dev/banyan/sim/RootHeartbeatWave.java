@@ -29,7 +29,7 @@ final class RootHeartbeatWave {
     /** The metrics count every beacon with the size of this typical one. The size of a real one varies slightly. */
     private static final RootHeartbeat SAMPLE_BEACON = new RootHeartbeat(1_000, 100_000_000, 0);
 
-    private static final int SAMPLE_BYTES = SimWire.FRAME_BYTES + SAMPLE_BEACON.wireBytes();
+    private static final int SAMPLE_BYTES = SimWire.FRAME_HEADER_BYTES + SAMPLE_BEACON.wireBytes();
 
     /**
      * A sender's stream, and the root whose heartbeats it carries. Each root numbers its own heartbeats. A stream
@@ -173,7 +173,7 @@ final class RootHeartbeatWave {
         toRevisit.add(node);
     }
 
-    void stoppedFollowing(SimNode node) {
+    void stopFollowing(SimNode node) {
         detachSubtree(node);
         // If the parent still follows the stream, the next heartbeat makes this node follow it again.
         node.attachment().parent().ifPresent(parent -> toRevisit.add(SimNames.index(parent)));

@@ -113,11 +113,11 @@ public final class SimFetches {
         if (request != null
                 && request.mode() == FetchRequest.Mode.PRELOAD
                 && !header.source().equals(shell.id)) {
-            sendCached(new OriginFetch(key, header.kind().leaseEpoch() + 1, true));
+            startTransferFromCache(new OriginFetch(key, header.kind().leaseEpoch() + 1, true));
         }
     }
 
-    private void sendCached(OriginFetch fetch) {
+    private void startTransferFromCache(OriginFetch fetch) {
         TransferHeader header = newHeader(fetch);
         shell.after(0, () -> {
             announce(header);
@@ -139,7 +139,7 @@ public final class SimFetches {
                 case FetchEffect.StartDownload start -> startDownload(start);
                 case FetchEffect.StopDownload stop -> downloads.remove(stop.key());
                 case FetchEffect.ServeCached serve -> serveCached(serve);
-                case FetchEffect.Fail fail -> fail(fail);
+                case FetchEffect.Fail fail -> onFetchFailed(fail);
                 case FetchEffect.Forget _ -> {} // a simulated download holds no resources
                 case FetchEffect.Wake wake -> shell.after(wake.delayNanos(), () -> apply(core.tick(shell.now())));
             }
@@ -202,11 +202,11 @@ public final class SimFetches {
 
     private void serveCached(FetchEffect.ServeCached effect) {
         if (cached.contains(effect.key())) {
-            sendCached(new OriginFetch(effect.key(), effect.leaseEpoch()));
+            startTransferFromCache(new OriginFetch(effect.key(), effect.leaseEpoch()));
         }
     }
 
-    private void fail(FetchEffect.Fail effect) {
+    private void onFetchFailed(FetchEffect.Fail effect) {
         FetchRequest request = pendingRequests.remove(effect.key());
         if (request != null && effect.fallback() == Fallback.REJOIN) {
             shell.after(0, () -> request(request));

@@ -385,7 +385,7 @@ public final class SimGroup {
 
     private void scheduleContactRefresh() {
         simulation.at(simulation.nowNanos() + settings.contactsEvery().toNanos(), "contacts refresh", () -> {
-            if (areContactsDue()) {
+            if (takeContactsDue()) {
                 sendContacts();
             }
             scheduleContactRefresh();
@@ -393,7 +393,7 @@ public final class SimGroup {
     }
 
     /** Whether to send the core nodes their contacts: after a change, and periodically to draw new random contacts. */
-    private boolean areContactsDue() {
+    private boolean takeContactsDue() {
         boolean due = membership.takeChanged() || ++unchangedRounds >= CONTACT_REDRAW_ROUNDS;
         if (due) {
             unchangedRounds = 0;

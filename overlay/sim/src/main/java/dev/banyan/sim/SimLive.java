@@ -52,7 +52,7 @@ public final class SimLive {
     private long lastHandle;
     private long receivedBytes;
     private boolean batchScheduled;
-    private boolean leaving;
+    private boolean drainingForLeave;
 
     private static final class SubscribingApp {
         final SimSubscriber subscriber;
@@ -148,15 +148,16 @@ public final class SimLive {
         }
     }
 
-    void received(int link, SimWire message) {
+    void received(int linkNumber, SimWire message) {
         if (message instanceof SimWire.Live live) {
-            runInput((core, now) -> core.frameReceived(now, link, live.frame()));
+            runInput((core, now) -> core.frameReceived(now, linkNumber, live.frame()));
         } else if (message instanceof SimWire.LiveData data) {
             receivedBytes += data.bytes();
             long handle = ++lastHandle;
             dataByHandle.put(handle, data);
             liveFeed()
-                    .add((core, now) -> core.dataReceived(now, link, data.alias(), data.from(), data.bytes(), handle));
+                    .add((core, now) ->
+                            core.dataReceived(now, linkNumber, data.alias(), data.from(), data.bytes(), handle));
             scheduleBatch();
         }
     }
@@ -174,13 +175,13 @@ public final class SimLive {
 
     /** Rejects further messages because the node is leaving. Accepted messages are still written to the logs. */
     void leave() {
-        leaving = true;
+        drainingForLeave = true;
         closePublishersIfDrained();
     }
 
     private void closePublishersIfDrained() {
-        if (leaving && publishers.values().stream().noneMatch(SimPublisher::isWaiting)) {
-            leaving = false;
+        if (drainingForLeave && publishers.values().stream().noneMatch(SimPublisher::isWaiting)) {
+            drainingForLeave = false;
             publishers.values().forEach(publisher -> publisher.recordFailure("the node is leaving"));
             shell.after(0, () -> group.publishersClosed(shell.now()));
         }
@@ -202,7 +203,7 @@ public final class SimLive {
             case Command.Close close -> {
                 SimPublisher publisher = publishers.get(close.stream());
                 if (publisher != null) {
-                    publisher.closing = true;
+                    publisher.closeRequested = true;
                     writeToLog(publisher);
                 }
             }
@@ -230,7 +231,7 @@ public final class SimLive {
 
     private void publish(Command.Publish publish) {
         SimPublisher publisher = publishers.get(publish.stream());
-        if (publisher == null || leaving || publisher.failure().isPresent()) {
+        if (publisher == null || drainingForLeave || publisher.failure().isPresent()) {
             return;
         }
         for (int i = 0; i < publish.messages(); i++) {
@@ -255,8 +256,8 @@ public final class SimLive {
             liveFeed().addAppendInput((core, now) -> core.published(now, publisher.stream, bytes, last, nextEnd));
             liveFeed().run(shell.now());
         }
-        if (publisher.closing && publisher.waitingBytes() == 0) {
-            publisher.closing = false;
+        if (publisher.closeRequested && publisher.waitingBytes() == 0) {
+            publisher.closeRequested = false;
             runInput((core, now) -> core.publisherClosed(now, publisher.stream));
         }
         closePublishersIfDrained();

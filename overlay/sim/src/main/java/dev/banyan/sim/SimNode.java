@@ -258,7 +258,7 @@ public final class SimNode implements SimProcess {
         mayHaveChangedTree = version != lastPositionVersion;
         lastPositionVersion = version;
         if (mayHaveChangedTree && heartbeatParent != null && attachment().heartbeatStream() == null) {
-            shared.rootHeartbeats().stoppedFollowing(this);
+            shared.rootHeartbeats().stopFollowing(this);
         }
         List<SimEffect> effects = shell.takeEffects();
         if (firewall != null) {
@@ -328,7 +328,7 @@ public final class SimNode implements SimProcess {
     @Override
     public void beforeDisturbance(long nowNanos) {
         links.resumePings(nowNanos);
-        shared.rootHeartbeats().stoppedFollowing(this);
+        shared.rootHeartbeats().stopFollowing(this);
     }
 
     private void start() {

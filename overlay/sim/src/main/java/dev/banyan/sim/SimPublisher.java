@@ -20,7 +20,7 @@ public final class SimPublisher {
     private int receiptsRequested;
     long writtenBytes;
     long creditEndOffset;
-    boolean closing;
+    boolean closeRequested;
 
     SimPublisher(StreamId stream) {
         this.stream = stream;

@@ -30,7 +30,7 @@ final class SimSeeds implements SeedCore.Actions {
             List<Integer> cores,
             RememberedNetwork remembered,
             Consumer<RememberedNetwork> remember,
-            SimReachability network,
+            SimReachability reachability,
             boolean metered) {}
 
     /** A cluster that always admits edge nodes. A real core node admits them only after it has joined the cluster. */
@@ -99,7 +99,7 @@ final class SimSeeds implements SeedCore.Actions {
         int from = SimNames.index(envelope.from());
         SeedCore.Endpoints endpoints = new SeedCore.Endpoints(
                 Integer.toString(shell.index),
-                setup.network().natAddress(from, shell.index).orElse(Integer.toString(from)));
+                setup.reachability().natAddress(from, shell.index).orElse(Integer.toString(from)));
         callCore(() -> seedCore.received(shell.now(), envelope.from(), endpoints, envelope.message()));
     }
 

@@ -49,16 +49,16 @@ final class SimShell {
 
     /** Opens a connection with the id {@code link} to the node with the index {@code to}. */
     void dial(long link, int to, SimWire.Hello hello) {
-        int bytes = SimWire.FRAME_BYTES + sizes.hello(hello.from(), hello.to(), hello.kind());
+        int bytes = SimWire.FRAME_HEADER_BYTES + sizes.hello(hello.from(), hello.to(), hello.kind());
         addEffect(new SimEffect.OpenLink(link, to, hello, bytes));
     }
 
     void acceptLink(long link) {
-        addEffect(new SimEffect.AcceptLink(link, "welcome", SimWire.FRAME_BYTES + sizes.welcome(id)));
+        addEffect(new SimEffect.AcceptLink(link, "welcome", SimWire.FRAME_HEADER_BYTES + sizes.welcome(id)));
     }
 
     void refuseLink(long link, String reason) {
-        addEffect(new SimEffect.RefuseLink(link, reason, SimWire.FRAME_BYTES + sizes.refusal(id, reason)));
+        addEffect(new SimEffect.RefuseLink(link, reason, SimWire.FRAME_HEADER_BYTES + sizes.refusal(id, reason)));
     }
 
     List<SimEffect> takeEffects() {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * is one zone of a region, or a whole region if regions have only one zone. Member 0 is in the first site.
  */
 public final class SimSites implements SimTraffic {
-    private static final long INSIDE_NANOS = 200_000;
+    private static final long INSIDE_SITE_NANOS = 200_000;
     private static final long BETWEEN_ZONES_NANOS = 500_000;
     private static final long BETWEEN_REGIONS_NANOS = 20_000_000;
 
@@ -64,7 +64,7 @@ public final class SimSites implements SimTraffic {
         int one = siteOfMember[from];
         int other = siteOfMember[to];
         return one == other
-                ? INSIDE_NANOS
+                ? INSIDE_SITE_NANOS
                 : one / zonesPerRegion == other / zonesPerRegion ? BETWEEN_ZONES_NANOS : BETWEEN_REGIONS_NANOS;
     }
 

@@ -425,7 +425,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 throw new IllegalStateException(
                         shell.id + " sends " + effect.frame() + " before it has loaded its state of " + core.header());
             }
-            int bytes = SimWire.FRAME_BYTES + shell.sizes.bulk(effect.frame());
+            int bytes = SimWire.FRAME_HEADER_BYTES + shell.sizes.bulk(effect.frame());
             send(effect.link(), new SimWire.Control(effect.frame()), bytes);
         }
 
@@ -435,7 +435,7 @@ public final class SimTransfer implements SimLinks.Owner {
             send(
                     effect.link(),
                     new SimWire.Page(effect.page(), bytes),
-                    SimWire.FRAME_BYTES + shell.sizes.page(bytesWithChecksums));
+                    SimWire.FRAME_HEADER_BYTES + shell.sizes.page(bytesWithChecksums));
         }
 
         private void sendChunk(TransferEffect.SendChunk effect) {
@@ -450,7 +450,7 @@ public final class SimTransfer implements SimLinks.Owner {
             }
             int bytes = core.header().chunkLength(index);
             boolean corrupt = disk.corruptChance() > 0 && random.nextDouble() < disk.corruptChance();
-            int wireBytes = SimWire.FRAME_BYTES + shell.sizes.chunk(bytes);
+            int wireBytes = SimWire.FRAME_HEADER_BYTES + shell.sizes.chunk(bytes);
             send(effect.link(), new SimWire.Chunk(index, bytes, corrupt), wireBytes);
             if (bulk.bufferedBytes > lowWaterBytes) {
                 bulk.unsentChunks.add(index);

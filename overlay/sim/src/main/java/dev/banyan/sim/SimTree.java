@@ -73,8 +73,8 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         }
 
         private void write(SimWire message, int payloadBytes) {
-            unsentBytes += SimWire.FRAME_BYTES + payloadBytes;
-            simLinks.send(linkId, message, SimWire.FRAME_BYTES + payloadBytes);
+            unsentBytes += SimWire.FRAME_HEADER_BYTES + payloadBytes;
+            simLinks.send(linkId, message, SimWire.FRAME_HEADER_BYTES + payloadBytes);
         }
     }
 
@@ -205,7 +205,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     boolean opened(long linkId) {
         TreeLink treeLink = find(linkId);
         if (treeLink != null) {
-            open(treeLink);
+            markOpen(treeLink);
             node.group().linkOpened(shell.now(), treeLink.linkNumber);
         }
         return treeLink != null;
@@ -219,7 +219,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         }
     }
 
-    private void open(TreeLink treeLink) {
+    private void markOpen(TreeLink treeLink) {
         treeLink.open = true;
         simLinks.opened(treeLink.linkId, this);
         revisitChildrenOnNextBeacon();
@@ -263,7 +263,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         TreeLink treeLink = new TreeLink(linkNumber, linkId, peer);
         links.add(treeLink);
         shell.acceptLink(linkId);
-        open(treeLink);
+        markOpen(treeLink);
         shell.after(0, () -> node.group().linkOpened(shell.now(), linkNumber));
     }
 
@@ -339,7 +339,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         if (message instanceof AttachMessage.RootHeartbeat beacon && simLinks.isResting(treeLink.linkId)) {
             beacons.sendToSubtree(shell.id, treeLink.peer, beacon);
         } else {
-            simLinks.send(treeLink.linkId, message, SimWire.FRAME_BYTES + message.wireBytes());
+            simLinks.send(treeLink.linkId, message, SimWire.FRAME_HEADER_BYTES + message.wireBytes());
         }
     }
 
@@ -414,7 +414,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
                 // Ignored; tests poll the outcome.
             }
             case CoordinatorEffect.Start start -> node.transfers().start(start);
-            case CoordinatorEffect.Refused refused -> refused(refused);
+            case CoordinatorEffect.Refused refused -> transferRefused(refused);
             case CoordinatorEffect.End end -> node.transfers().end(end);
             case CoordinatorEffect.CloseBulkLinks close -> node.transfers().closeBulkLinks(close);
             case CoordinatorEffect.MakePlan plan -> node.transfers().makePlan(plan);
@@ -432,7 +432,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         }
     }
 
-    private void refused(CoordinatorEffect.Refused effect) {
+    private void transferRefused(CoordinatorEffect.Refused effect) {
         node.transfers().fetches().onTransferRefused(effect.id(), effect.reason());
         // Only downloads need to be told of a refusal. A test that starts a transfer inspects its outcome instead.
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
 /** The messages between simulated nodes. Most are envelopes for the messages of the real protocols. */
 sealed interface SimWire {
     /** Bytes of a frame's header on a link. */
-    int FRAME_BYTES = Frame.HEADER_BYTES;
+    int FRAME_HEADER_BYTES = Frame.HEADER_BYTES;
 
     /** Index of control traffic in {@link #CATEGORIES}. */
     int CONTROL = 0;
@@ -57,13 +57,13 @@ sealed interface SimWire {
             } else if (message instanceof SeedMessage.Introduction response) {
                 members = response.members();
             }
-            return FRAME_BYTES + OTHER_BYTES + WireBytes.of(members, NodeId::wireBytes);
+            return FRAME_HEADER_BYTES + OTHER_BYTES + WireBytes.of(members, NodeId::wireBytes);
         }
     }
 
     /** A seed's test of whether a node is reachable. It arrives only if the seed can dial the node. */
     record DialBack(NodeId from) implements SimWire {
-        static final int BYTES = FRAME_BYTES + 64;
+        static final int BYTES = FRAME_HEADER_BYTES + 64;
     }
 
     /**
@@ -81,7 +81,7 @@ sealed interface SimWire {
 
     /** A ping with its send time, or the reply that echoes that time. */
     record Ping(long sentNanos, boolean echo) implements SimWire {
-        static final int BYTES = FRAME_BYTES + 8;
+        static final int BYTES = FRAME_HEADER_BYTES + 8;
     }
 
     /** A transfer coordinator's message, such as an announcement, on a tree link. */
@@ -102,14 +102,14 @@ sealed interface SimWire {
     /** A control frame of live streams, on a tree link. */
     record Live(LiveFrame frame) implements SimWire {
         int bytes() {
-            return FRAME_BYTES + LiveFrameSize.of(frame);
+            return FRAME_HEADER_BYTES + LiveFrameSize.of(frame);
         }
     }
 
     /** Data of a live stream from the offset {@code from}, on a tree link. {@code alias} identifies the stream on that link. */
     record LiveData(int alias, long from, int bytes) implements SimWire {
         int wireBytes() {
-            return FRAME_BYTES + LiveCodec.DATA_HEADER_BYTES + bytes;
+            return FRAME_HEADER_BYTES + LiveCodec.DATA_HEADER_BYTES + bytes;
         }
     }
 }

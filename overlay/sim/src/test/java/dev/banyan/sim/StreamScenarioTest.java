@@ -133,7 +133,7 @@ class StreamScenarioTest {
                 group.crash(parent);
             }
             long have = Optional.ofNullable(status(group, victim, stream))
-                    .map(StreamStatus::have)
+                    .map(StreamStatus::logEnd)
                     .orElse(0L);
             StreamStatus root = status(group, 0, stream);
             assertThat(root.floor()).isLessThanOrEqualTo(have);

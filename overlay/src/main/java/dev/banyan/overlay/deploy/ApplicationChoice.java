@@ -172,19 +172,19 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
      * @param isConfirmed whether to allow the rollback even if it only switches the files, without restarting the
      *     service
      */
-    List<String> checkRollback(Content target, boolean isConfirmed) {
-        for (Application.Image image : target.application().images()) {
+    List<String> checkRollback(Content destination, boolean isConfirmed) {
+        for (Application.Image image : destination.application().images()) {
             if (catalog.entriesWithDigestOf(image).isEmpty()) {
                 throw new OverlayException(
-                        "cannot roll back " + key + " to version " + VersionId.abbreviate(target.version())
+                        "cannot roll back " + key + " to version " + VersionId.abbreviate(destination.version())
                                 + ": its image " + image + " has expired; push it again");
             }
         }
         if (!runningApplication().definesHook(Follower.Program.HOOK)
-                || target.application().definesHook(Follower.Program.HOOK)) {
+                || destination.application().definesHook(Follower.Program.HOOK)) {
             return List.of();
         }
-        String version = VersionId.abbreviate(target.version());
+        String version = VersionId.abbreviate(destination.version());
         String warning = "version " + version
                 + " has no activate hook, so only members with banyan.receive.hook restart the service";
         if (!isConfirmed && survey.targets().values().stream().anyMatch(report -> !report.is(Report.Flag.CHECKED))) {

@@ -171,7 +171,7 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> deploy(Path source, String name, DeployOptions options) {
-        return command(
+        return runAndQueryStatus(
                 () -> keyToDeploy(name),
                 key -> commands.deploy(commands.pathOrigin(source), commandCall(key, "deploy"), options));
     }
@@ -183,7 +183,7 @@ record DeploymentsView(
     }
 
     CompletionStage<DeploymentStatus> deploy(UploadedVersion upload, String name, DeployOptions options) {
-        return command(
+        return runAndQueryStatus(
                 () -> keyToDeploy(name),
                 key -> commands.deploy(commands.uploadOrigin(upload), commandCall(key, "deploy"), options));
     }
@@ -196,7 +196,7 @@ record DeploymentsView(
     @Override
     public CompletionStage<DeploymentStatus> promote(
             String name, String from, Optional<String> version, DeployOptions options) {
-        return command(
+        return runAndQueryStatus(
                 () -> keyToDeploy(name),
                 key -> commands.deploy(promotionOrigin(key, from, version), commandCall(key, "promote"), options));
     }
@@ -289,17 +289,17 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> pause(String name) {
-        return execute(name, "pause", Commands::pause);
+        return changeExisting(name, "pause", Commands::pause);
     }
 
     @Override
     public CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline) {
-        return execute(name, "resume", rules -> rules.resume(ignoreOffline, Migration.Decision.NONE));
+        return changeExisting(name, "resume", rules -> rules.resume(ignoreOffline, Migration.Decision.NONE));
     }
 
     @Override
     public CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline, MigrationDecision migration) {
-        return execute(
+        return changeExisting(
                 name, "resume", rules -> rules.resume(ignoreOffline, Migration.Decision.valueOf(migration.name())));
     }
 
@@ -311,7 +311,8 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> rollback(String name, RollbackOptions options) {
-        return command(() -> keyToChange(name), key -> commands.rollback(commandCall(key, "rollback"), options));
+        return runAndQueryStatus(
+                () -> keyToChange(name), key -> commands.rollback(commandCall(key, "rollback"), options));
     }
 
     @Override
@@ -321,7 +322,7 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> repair(String name) {
-        return execute(name, "repair", Commands::repair).thenApply(DeploymentsView::asVerification);
+        return changeExisting(name, "repair", Commands::repair).thenApply(DeploymentsView::asVerification);
     }
 
     private static DeploymentStatus asVerification(DeploymentStatus status) {
@@ -330,18 +331,18 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> remove(String name, boolean deleteFiles) {
-        return command(() -> keyToChange(name), key -> {
+        return runAndQueryStatus(() -> keyToChange(name), key -> {
             CommandCall call = commandCall(key, deleteFiles ? "purge" : "remove");
             return commands.execute(call, rules -> rules.remove(call.stamp(""), deleteFiles));
         });
     }
 
-    private CompletionStage<DeploymentStatus> execute(
+    private CompletionStage<DeploymentStatus> changeExisting(
             String name, String verb, Function<Commands, Generation> command) {
-        return command(() -> keyToChange(name), key -> commands.execute(commandCall(key, verb), command));
+        return runAndQueryStatus(() -> keyToChange(name), key -> commands.execute(commandCall(key, verb), command));
     }
 
-    private CompletionStage<DeploymentStatus> command(
+    private CompletionStage<DeploymentStatus> runAndQueryStatus(
             Supplier<DeploymentKey> deployment,
             Function<DeploymentKey, CompletableFuture<OperatorCommands.Started>> command) {
         return toApiStage(() -> {

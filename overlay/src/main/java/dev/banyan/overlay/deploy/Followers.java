@@ -51,7 +51,7 @@ final class Followers {
     private final Map<String, FollowerRunner> runners = new ConcurrentHashMap<>();
     private final Set<String> namesToUpdate = ConcurrentHashMap.newKeySet();
     private final Consumer<String> recordListener = this::scheduleUpdate;
-    private final Reservations.Source reservedNames = this::follows;
+    private final Reservations.Source reservedNames = this::followsDeployment;
     private volatile boolean started;
 
     /** Confined to the {@code DeployThread}. */
@@ -171,15 +171,15 @@ final class Followers {
                                                 .orElse(""))));
     }
 
-    private boolean follows(Path directory, String name) {
+    private boolean followsDeployment(Path directory, String name) {
         return context.storage()
                         .directory()
                         .filter(own -> own.toAbsolutePath().normalize().equals(directory))
                         .isPresent()
-                && follows(name);
+                && followsDeployment(name);
     }
 
-    private boolean follows(String name) {
+    private boolean followsDeployment(String name) {
         Environments followed = followedEnvironments(name);
         FollowerSnapshot snapshot = snapshot(name);
         return !followed.selecting().isEmpty()
@@ -216,7 +216,7 @@ final class Followers {
         boolean isDeployer = probe.author().equals(context.self())
                 || context.trusted(key).generations().stream()
                         .anyMatch(one -> one.intent().author().equals(context.self()));
-        return selectsAllMembers && isDeployer && !follows(key.name())
+        return selectsAllMembers && isDeployer && !followsDeployment(key.name())
                 ? Report.of(Report.State.OTHER, "")
                 : new Report(
                         Report.State.REFUSED,

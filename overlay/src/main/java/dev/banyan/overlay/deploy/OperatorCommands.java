@@ -60,7 +60,7 @@ final class OperatorCommands {
     private final MemberSurveys surveys;
     private final Rollouts rollouts;
     private final ContentSupply supply;
-    private final PatchBases bases;
+    private final PatchBases patchBases;
     private final RemoteRequests remote;
 
     /** The ID of the generation that a command has created or acted on, and the warnings for the operator. */
@@ -95,8 +95,12 @@ final class OperatorCommands {
     }
 
     OperatorCommands(
-            DeployContext context, MemberSurveys surveys, Rollouts rollouts, ContentSupply supply, PatchBases bases) {
-        this.bases = bases;
+            DeployContext context,
+            MemberSurveys surveys,
+            Rollouts rollouts,
+            ContentSupply supply,
+            PatchBases patchBases) {
+        this.patchBases = patchBases;
         this.context = context;
         this.surveys = surveys;
         this.rollouts = rollouts;
@@ -280,7 +284,7 @@ final class OperatorCommands {
                                 ? Optional.of(head.intent().desired())
                                 : head.lastStable())
                         .map(base -> DeployMessages.Want.ofDeployment(key.name(), base, head.id())))
-                .map(base -> bases.obtain(base).thenApply(_ -> build))
+                .map(base -> patchBases.obtain(base).thenApply(_ -> build))
                 .orElseGet(() -> CompletableFuture.completedFuture(build));
     }
 
@@ -393,7 +397,7 @@ final class OperatorCommands {
             Commands commands = upToDateCommands(key, survey);
             Generation generation = call.applyRequester(commands.ledger(), command.apply(commands));
             if (commands.ledger().head().filter(generation::equals).isEmpty()) {
-                rollouts.start(key, generation);
+                rollouts.writeAndDrive(key, generation);
             }
             return generation;
         });
@@ -422,9 +426,12 @@ final class OperatorCommands {
                     Commands commands = upToDateCommands(key, survey);
                     Generation planned = command.apply(commands);
                     Generation head = commands.ledger().head().orElseThrow();
-                    Content target = planned.intent().desired();
-                    boolean isTargetPinned = planned.id().equals(head.id())
-                            || head.intent().stable().filter(target::equals).isPresent();
+                    Content destination = planned.intent().desired();
+                    boolean isDestinationPinned = planned.id().equals(head.id())
+                            || head.intent()
+                                    .stable()
+                                    .filter(destination::equals)
+                                    .isPresent();
                     List<String> notes = new ArrayList<>();
                     if (request.version().isEmpty() && head.reverts()) {
                         notes.add(
@@ -439,14 +446,14 @@ final class OperatorCommands {
                                         survey,
                                         context.images().trusted())
                                 .checkRollback(
-                                        target,
+                                        destination,
                                         request.version().isPresent()
                                                 || head.reverts()
                                                 || !head.phase().isFinal()));
                     }
-                    return (isTargetPinned
+                    return (isDestinationPinned
                                     ? CompletableFuture.<Void>completedFuture(null)
-                                    : requireAnyHolder(key, target))
+                                    : requireAnyHolder(key, destination))
                             .thenCompose(_ -> execute(call, survey, command))
                             .thenApply(generation -> new Started(generation.id(), notes));
                 }));

@@ -49,7 +49,7 @@ final class Rollouts {
     private final Map<DeploymentKey, Standby> standbys = new HashMap<>();
 
     private final Consumer<String> recordsListener = this::recordsChanged;
-    private volatile boolean started;
+    private volatile boolean isWatching;
     private volatile List<RolloutTakeover> takeovers = List.of();
 
     Rollouts(DeployContext context, MemberSurveys surveys) {
@@ -64,7 +64,7 @@ final class Rollouts {
     void watch(CompletionStage<?> attached) {
         context.records().listen(context.group(), recordsListener);
         attached.runAfterBoth(context.records().damageRepaired(), () -> {
-            started = true;
+            isWatching = true;
             context.records().trustedNames(context.group()).forEach(this::recordsChanged);
         });
     }
@@ -85,7 +85,7 @@ final class Rollouts {
     }
 
     /** Writes a generation to this node's record, and starts to drive its rollout if the rollout needs a driver. */
-    void start(DeploymentKey key, Generation generation) {
+    void writeAndDrive(DeploymentKey key, Generation generation) {
         DrivenRollout previous = drivenRollouts.get(key);
         // Start driving before the record is written, so that no survey finds the rollout without a driver.
         Optional<DrivenRollout> rollout =
@@ -200,7 +200,7 @@ final class Rollouts {
     }
 
     private void recordsChanged(String name) {
-        if (started && context.records().isDeployer()) {
+        if (isWatching && context.records().isDeployer()) {
             context.thread()
                     .coalesce(
                             List.of(this, name),
@@ -212,12 +212,12 @@ final class Rollouts {
         }
     }
 
-    private Optional<Generation> unfinishedHead(DeploymentKey key) {
+    private Optional<Generation> headNeedingDriver(DeploymentKey key) {
         return context.trusted(key).liveHead().filter(head -> head.phase().needsDriver());
     }
 
     private void startStandbyIfNeeded(DeploymentKey key, boolean hasFailedToDrive) {
-        Generation head = unfinishedHead(key).orElse(null);
+        Generation head = headNeedingDriver(key).orElse(null);
         if (head != null && !drives(key) && !standbys.containsKey(key)) {
             Standby standby = new Standby(context.self(), deployers(), hasFailedToDrive);
             standbys.put(key, standby);
@@ -227,7 +227,7 @@ final class Rollouts {
     }
 
     private void poll(DeploymentKey key, Standby standby) {
-        Generation head = unfinishedHead(key).orElse(null);
+        Generation head = headNeedingDriver(key).orElse(null);
         if (head == null || !standby.equals(standbys.get(key))) {
             standbys.remove(key, standby);
             return;
@@ -235,7 +235,7 @@ final class Rollouts {
         long askedNanos = System.nanoTime();
         var _ = survey(key, head)
                 .thenAcceptAsync(
-                        survey -> unfinishedHead(key)
+                        survey -> headNeedingDriver(key)
                                 .filter(currentHead -> standby.equals(standbys.get(key))
                                         && Position.of(currentHead).equals(Position.of(head))
                                         && isFresh(askedNanos))
@@ -265,7 +265,7 @@ final class Rollouts {
             if (next.equals(head)) {
                 startDriving(key, head);
             } else {
-                start(key, next);
+                writeAndDrive(key, next);
             }
             reportTakeover(key, next, head.progress().turn().driver());
         } catch (RuntimeException e) {

@@ -46,19 +46,19 @@ final class StatusQueries {
         return ledger;
     }
 
-    private DeployMessages.Probe surveyRequest(DeploymentKey key, boolean verify) {
+    private DeployMessages.Probe headProbe(DeploymentKey key, boolean verify) {
         return MemberSurveys.probe(key, ledger(key).head().orElseThrow(), verify);
     }
 
     CompletableFuture<DeploymentStatus> status(DeploymentKey key) {
         return CompletableFuture.completedFuture(key).thenCompose(_ -> {
-            DeployMessages.Probe probe = surveyRequest(key, false);
+            DeployMessages.Probe probe = headProbe(key, false);
             return surveys.ask(probe)
                     .thenCompose(survey -> !survey.silent().isEmpty()
                                     && view(key, survey).status().finished()
                             ? surveys.awaitLateMembers(probe, survey)
                             : CompletableFuture.completedFuture(survey))
-                    .thenCompose(survey -> probe.equals(surveyRequest(key, false))
+                    .thenCompose(survey -> probe.equals(headProbe(key, false))
                             ? CompletableFuture.completedFuture(
                                     view(key, survey).status())
                             : status(key));
@@ -125,7 +125,7 @@ final class StatusQueries {
     CompletableFuture<DeploymentStatus> verify(DeploymentKey key) {
         Verification verification = new Verification(context.nowNanos());
         return CompletableFuture.completedFuture(key)
-                .thenCompose(_ -> surveys.ask(surveyRequest(key, true)))
+                .thenCompose(_ -> surveys.ask(headProbe(key, true)))
                 .thenAccept(responses -> verification.recordResponses(relativeToHead(key, responses)))
                 .thenCompose(_ -> poll(() -> advanceVerification(key, verification), Optional::isPresent))
                 .thenApply(survey -> view(key, survey.orElseThrow()).status());
@@ -136,8 +136,8 @@ final class StatusQueries {
      * the verification has finished, and otherwise empty.
      */
     private CompletableFuture<Optional<Survey>> advanceVerification(DeploymentKey key, Verification verification) {
-        return surveys.ask(surveyRequest(key, false))
-                .thenCompose(survey -> surveys.awaitLateMembers(surveyRequest(key, false), survey))
+        return surveys.ask(headProbe(key, false))
+                .thenCompose(survey -> surveys.awaitLateMembers(headProbe(key, false), survey))
                 .thenApply(survey -> relativeToHead(key, survey))
                 .thenCompose(survey -> {
                     long nowNanos = context.nowNanos();
@@ -145,7 +145,7 @@ final class StatusQueries {
                         return CompletableFuture.completedFuture(
                                 Optional.of(verification.withUnverifiedAsSilent(survey)));
                     }
-                    return surveys.askOnly(verification.membersToAskAgain(nowNanos, survey), surveyRequest(key, true))
+                    return surveys.askOnly(verification.membersToAskAgain(nowNanos, survey), headProbe(key, true))
                             .thenApply(responses -> {
                                 responses.ifPresent(
                                         received -> verification.recordResponses(relativeToHead(key, received)));

@@ -171,7 +171,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     /** Ends the membership at once, whether or not its sessions have ended, and fails the pending requests. */
     public void abandon() {
         left = true;
-        session.abandon();
+        session.signalEnded();
         ended.complete(Done.getInstance());
         wiring.listener().ended();
     }

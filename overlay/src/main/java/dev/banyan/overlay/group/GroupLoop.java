@@ -260,7 +260,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     /** Ends the session after this node has left the tree. */
-    private void end() {
+    private void endAfterLeaving() {
         if (!over) {
             over = true;
             closeQuietly(() -> live.close(LEFT, false));
@@ -273,7 +273,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
      * Ends the session after an internal error. Partial copies stay on disk for the next session, unless the node was
      * leaving the group without stopping.
      */
-    void fail(String cause) {
+    void endAfterError(String cause) {
         if (!over) {
             over = true;
             if (leaving) {
@@ -364,7 +364,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     public void failed(RuntimeException fault) {
         if (!over) {
             LOG.error("internal error in group {} on {}", name, host.self(), fault);
-            fail("internal error: " + fault);
+            endAfterError("internal error: " + fault);
         }
     }
 
@@ -423,7 +423,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     public void treeChanged(TreeEvent event) {
         listener.changed(event);
         if (event instanceof TreeEvent.Left) {
-            runOnLoop(this::end);
+            runOnLoop(this::endAfterLeaving);
         }
     }
 

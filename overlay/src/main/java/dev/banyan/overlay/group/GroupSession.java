@@ -73,7 +73,7 @@ public final class GroupSession<F extends GroupFeatures> {
     private final Owner owner;
     private final GroupLoop<F> loop;
     private final BuilderCore builder;
-    private final ReplaceableActorRef<TreeBuilder.Command> tree;
+    private final ReplaceableActorRef<TreeBuilder.Command> treeBuilder;
     private final ReplaceableActorRef<GroupCommand> streaming;
     private final LastPlacement lastPlacement = new LastPlacement();
     private final CompletableFuture<String> endReason = new CompletableFuture<>();
@@ -83,7 +83,7 @@ public final class GroupSession<F extends GroupFeatures> {
     private volatile List<NodeId> knownMembers = List.of();
     private volatile ControlSystem system;
     private volatile boolean crashed;
-    private volatile boolean hasActors;
+    private volatile boolean hasStarted;
     /** Whether the node's ActorSystem is being replaced. */
     private volatile boolean suspended;
 
@@ -98,7 +98,7 @@ public final class GroupSession<F extends GroupFeatures> {
         this.system = system;
         this.owner = owner;
         GroupSettings settings = host.settings();
-        this.tree = new ReplaceableActorRef<>("tree builder of group " + name, settings.rebuildBufferMessages());
+        this.treeBuilder = new ReplaceableActorRef<>("tree builder of group " + name, settings.rebuildBufferMessages());
         this.streaming =
                 new ReplaceableActorRef<>("streaming actor of group " + name, settings.rebuildBufferMessages());
         this.loop = new GroupLoop<>(name, host, events, wiring.features(), new LoopListener(), endReason);
@@ -124,7 +124,7 @@ public final class GroupSession<F extends GroupFeatures> {
     private void startActors(ControlSystem controlSystem, Optional<Duration> discoveryWait) {
         system = controlSystem;
         suspended = false;
-        hasActors = true;
+        hasStarted = true;
         control.setControlSystem(controlSystem);
         ActorRef<TreeBuilder.Command> treeActor = controlSystem.spawn(
                 TreeBuilder.create(new TreeBuilder.Wiring(
@@ -134,7 +134,7 @@ public final class GroupSession<F extends GroupFeatures> {
                 StreamingActor.create(loop, treeActor, () -> suspended),
                 "streaming." + name,
                 LoopDispatcher.of(controlSystem.system(), loop.loop())));
-        tree.deliverTo(treeActor);
+        treeBuilder.deliverTo(treeActor);
         if (host.self().isEdge()) {
             return;
         }
@@ -154,7 +154,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
     /** See {@link GroupLifecycle#suspend}. */
     CompletionStage<Done> suspend() {
-        if (!hasActors || failed) {
+        if (!hasStarted || failed) {
             return CompletableFuture.completedStage(Done.getInstance());
         }
         Duration timeout = ControlSystem.ASK_TIMEOUT;
@@ -162,7 +162,7 @@ public final class GroupSession<F extends GroupFeatures> {
         // Set first, so that the session does not end when its actors stop, for whatever reason.
         suspended = true;
         ActorRef<GroupCommand> streamingActor = streaming.startBuffering();
-        ActorRef<TreeBuilder.Command> treeActor = tree.startBuffering();
+        ActorRef<TreeBuilder.Command> treeActor = treeBuilder.startBuffering();
         CompletionStage<Done> handedOver =
                 AskPattern.ask(streamingActor, GroupCommand.HandOver::new, timeout, scheduler);
         return ListenerThreads.detach(handedOver)
@@ -179,7 +179,7 @@ public final class GroupSession<F extends GroupFeatures> {
         startActors(
                 next,
                 knewOthers ? Optional.empty() : Optional.of(host.settings().settleTime()));
-        tree.tell(new TreeBuilder.FromHost(new Input.Tick()));
+        treeBuilder.tell(new TreeBuilder.FromHost(new Input.Tick()));
     }
 
     private final class LoopListener implements GroupLoop.Listener {
@@ -198,7 +198,7 @@ public final class GroupSession<F extends GroupFeatures> {
             if (input instanceof Input.ContactsChanged contacts) {
                 control.edges().contactsChanged(contacts.oldestFirst());
             }
-            tree.tell(new TreeBuilder.FromHost(input));
+            treeBuilder.tell(new TreeBuilder.FromHost(input));
         }
 
         @Override
@@ -241,13 +241,13 @@ public final class GroupSession<F extends GroupFeatures> {
             if (!failed) {
                 stopActors();
             }
-            abandon();
+            signalEnded();
             owner.over();
         }
 
         private void stopActors() {
             streaming.tell(new GroupCommand.Stop());
-            tree.tell(new TreeBuilder.Stop());
+            treeBuilder.tell(new TreeBuilder.Stop());
         }
     }
 
@@ -259,7 +259,7 @@ public final class GroupSession<F extends GroupFeatures> {
                 // Bypass the actor, whose mailbox would spread a burst of responses over several turns of the loop.
                 loop.runOnLoop(() -> loop.tellCore((core, now) -> core.mailReceived(now, mail.from(), mail.message())));
             } else {
-                tree.tell(mail);
+                treeBuilder.tell(mail);
             }
         }
 
@@ -299,7 +299,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
     /** Whether the session has started and has not failed. */
     boolean isHealthy() {
-        return hasActors && !failed;
+        return hasStarted && !failed;
     }
 
     /** Fails the session because of an exception outside its event loop. */
@@ -338,7 +338,7 @@ public final class GroupSession<F extends GroupFeatures> {
     /** Stops without notifying any peer, as if the process had crashed. */
     void cut() {
         crashed = true;
-        tree.close();
+        treeBuilder.close();
         streaming.close();
         loop.runOnLoop(loop::cut);
     }
@@ -353,7 +353,7 @@ public final class GroupSession<F extends GroupFeatures> {
     }
 
     /** Completes {@link GroupContext#ended}, on which the features fail their pending requests. */
-    void abandon() {
+    void signalEnded() {
         endReason.complete(failed ? GroupContext.INTERRUPTED : GroupContext.LEFT + "; join it again");
     }
 

@@ -51,11 +51,11 @@ public record GroupSettings(
         int rebuildBufferMessages,
         int controlBytesMax) {
     /** Maximum size of an announcement without inline content and recipient names. */
-    private static final int ANNOUNCEMENT_BYTES_MAX = 4096;
+    private static final int ANNOUNCEMENT_HEADROOM_BYTES = 4096;
 
     /** The size of the largest file that fits into an announcement whose recipient names take {@code recipientBytes}. */
     public int inlineBytesMax(int recipientBytes) {
-        return Math.min(coordinator.inlineMax(), controlBytesMax - ANNOUNCEMENT_BYTES_MAX - recipientBytes);
+        return Math.min(coordinator.inlineMax(), controlBytesMax - ANNOUNCEMENT_HEADROOM_BYTES - recipientBytes);
     }
 
     /** Reads the settings from the configuration section {@code banyan}. */
@@ -69,10 +69,10 @@ public record GroupSettings(
         Section membership = banyan.section("membership");
         CoordinatorSettings coordinator = CoordinatorSettings.from(bulk);
         int controlBytesMax = link.controlFrameLimit();
-        if (coordinator.inlineMax() > 0 && coordinator.inlineMax() > controlBytesMax - ANNOUNCEMENT_BYTES_MAX) {
+        if (coordinator.inlineMax() > 0 && coordinator.inlineMax() > controlBytesMax - ANNOUNCEMENT_HEADROOM_BYTES) {
             throw bulk.invalid(
                     "inline-limit",
-                    "must be at least " + ANNOUNCEMENT_BYTES_MAX + " below banyan.link.control-frame-limit ("
+                    "must be at least " + ANNOUNCEMENT_HEADROOM_BYTES + " below banyan.link.control-frame-limit ("
                             + controlBytesMax + "), was " + coordinator.inlineMax());
         }
         return new GroupSettings(

@@ -79,14 +79,14 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
 
     private Behavior<GroupCommand> onBuilderTerminated() {
         if (!isReplacingActorSystem.getAsBoolean()) {
-            group.fail("the tree builder stopped; see the log");
+            group.endAfterError("the tree builder stopped; see the log");
         }
         return this;
     }
 
     private Behavior<GroupCommand> onPostStop() {
         if (!isReplacingActorSystem.getAsBoolean()) {
-            group.fail("the streaming actor stopped; see the log");
+            group.endAfterError("the streaming actor stopped; see the log");
         }
         return this;
     }

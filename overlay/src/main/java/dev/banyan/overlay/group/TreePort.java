@@ -178,7 +178,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
                 from.countIgnoredMessage();
             }
         } catch (IOException e) {
-            from.fail(LinkReason.MALFORMED_FRAME, "tree link of " + from.peer() + ": " + e.getMessage());
+            from.closeWithError(LinkReason.MALFORMED_FRAME, "tree link of " + from.peer() + ": " + e.getMessage());
         }
     }
 
@@ -226,13 +226,13 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     @Override
     public void closed(LinkEnd end) {
         if (owner.loop().inEventLoop()) {
-            ended(end);
+            handleClosedOnLoop(end);
         } else {
-            owner.group().runOnLoop(() -> ended(end));
+            owner.group().runOnLoop(() -> handleClosedOnLoop(end));
         }
     }
 
-    private void ended(LinkEnd end) {
+    private void handleClosedOnLoop(LinkEnd end) {
         framesBeforeOpen.clear();
         if (closeReason == null) {
             closeReason = end.cause();

@@ -22,7 +22,7 @@ public final class NodeFreeze {
     private static final int DISPATCHER_THREADS = 2;
 
     /** A thread that is not frozen after this time is assumed to be blocked by a frozen thread. */
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(2);
 
     private final CompletableFuture<Boolean> thawed = new CompletableFuture<>();
 
@@ -39,7 +39,7 @@ public final class NodeFreeze {
     }
 
     /**
-     * Freezes a node whose settings came from {@link #prepare}. Waits up to {@link #STOP_TIMEOUT} for its threads.
+     * Freezes a node whose settings came from {@link #prepare}. Waits up to {@link #FREEZE_TIMEOUT} for its threads.
      *
      * @throws IllegalStateException if the node shares its threads with other nodes
      */
@@ -61,7 +61,7 @@ public final class NodeFreeze {
             freeze.thawed.join();
         }));
         try {
-            var _ = occupied.await(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = occupied.await(FREEZE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

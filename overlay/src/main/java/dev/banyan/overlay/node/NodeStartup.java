@@ -47,14 +47,14 @@ final class NodeStartup {
         // Register temporarily, to keep the shared threads alive until NodeShutdown's constructor registers the node.
         LibraryThreads.nodeStarting();
         try {
-            return acquire(configured, enrolment, environment, network);
+            return acquireAndStart(configured, enrolment, environment, network);
         } finally {
             LibraryThreads.nodeStopped();
             LibraryThreads.awaitEnd();
         }
     }
 
-    private static OverlayNode acquire(
+    private static OverlayNode acquireAndStart(
             Config configured,
             Optional<EnrolmentPort> enrolment,
             Map<String, String> environment,

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /** Applies the {@link DiskBudget} (a free-space reserve and a size limit) to a node's directories, and reports usage. Thread-safe. */
 public final class NodeStorage {
-    static final Duration MAINTENANCE_INTERVAL = Duration.ofMinutes(1);
+    static final Duration BUDGET_CHECK_INTERVAL = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 

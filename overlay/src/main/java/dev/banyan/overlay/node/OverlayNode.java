@@ -271,7 +271,7 @@ public final class OverlayNode implements Overlay {
         UnreachablePoll.start(timer, settings.edge().isEdge(), control, groups.values());
         NodeFeatures.resume(settings, services);
         var _ = timer.scheduleWithFixedDelay(
-                storage::enforceBudget, 0, NodeStorage.MAINTENANCE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                storage::enforceBudget, 0, NodeStorage.BUDGET_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Stops the node after a fatal error, which {@link #ended} reports to the application. */
@@ -484,7 +484,7 @@ public final class OverlayNode implements Overlay {
     public CompletionStage<Boolean> hasClusterResponded() {
         return cluster.isPresent()
                 ? CompletableFuture.completedStage(!cluster.get().awaitsResponses())
-                : Callbacks.onCallbackThread(mail.hasSeed());
+                : Callbacks.onCallbackThread(mail.hasRespondingSeed());
     }
 
     @Override

@@ -134,9 +134,9 @@ public final class Revocations {
     }
 
     /** Records that the peer has stored each revocation whose stamp matches {@code isHeld}. */
-    void recordConfirmations(String peer, Predicate<RecordStamp> which) {
+    void recordConfirmations(String peer, Predicate<RecordStamp> isHeld) {
         synchronized (sweeps) {
-            sweeps.values().forEach(sweep -> sweep.onPeerHolds(peer, which));
+            sweeps.values().forEach(sweep -> sweep.onPeerHolds(peer, isHeld));
         }
     }
 
@@ -177,11 +177,11 @@ public final class Revocations {
         targets.remove(self);
         targets.remove(revocation.name());
         // Omit members that were revoked earlier; they stay in the member list for a minute.
-        targets.values().removeIf(target -> isRevoked(target.name()));
+        targets.values().removeIf(target -> isStillRevoked(target.name()));
         return targets.values();
     }
 
-    private boolean isRevoked(String name) {
+    private boolean isStillRevoked(String name) {
         return wiring.tls().orElseThrow().trust().revocationsOf(name).stream()
                         .anyMatch(revocation -> !revocation.replaced() && !hasRestartedSince(name, revocation.at()))
                 && enrolled.get().stream().noneMatch(node -> node.name().equalsIgnoreCase(name));

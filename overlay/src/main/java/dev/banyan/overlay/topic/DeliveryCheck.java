@@ -78,7 +78,7 @@ final class DeliveryCheck {
         if (selected.isEmpty() || report.members() == 0) {
             return CompletableFuture.completedStage(verdict(report, 0, departed, required));
         }
-        return answers(selected, report.number(), newestNumber)
+        return askOrReuseSurvey(selected, report.number(), newestNumber)
                 .thenApply(answers -> {
                     Set<String> confirmed = selected.stream()
                             .filter(member -> SubscriberSurvey.isConfirmedBy(answers, member, report.number()))
@@ -107,7 +107,8 @@ final class DeliveryCheck {
                                         .getMessage())));
     }
 
-    private CompletionStage<GatheredAnswers<String>> answers(List<String> selected, long number, long newestNumber) {
+    private CompletionStage<GatheredAnswers<String>> askOrReuseSurvey(
+            List<String> selected, long number, long newestNumber) {
         Survey latestSurvey = survey;
         if (latestSurvey == null
                 || latestSurvey.number() < number
@@ -123,7 +124,7 @@ final class DeliveryCheck {
     private Verdict verdict(
             LiveEffect.ReceiptReady report, int memberCount, List<Departed> gone, List<String> unconfirmed) {
         List<Receipt.Departed> departed =
-                gone.stream().map(DeliveryCheck::departed).toList();
+                gone.stream().map(DeliveryCheck::toReceiptDeparted).toList();
         Optional<String> problem;
         if (memberCount < requirement.minMembers()) {
             problem = Optional.of("has reached only " + memberCount + " of the " + requirement.minMembers()
@@ -176,7 +177,7 @@ final class DeliveryCheck {
                 };
     }
 
-    private static Receipt.Departed departed(Departed gone) {
+    private static Receipt.Departed toReceiptDeparted(Departed gone) {
         Receipt.Cause cause = switch (gone.cause()) {
             case GONE -> Receipt.Cause.LEFT;
             case STRUCK -> Receipt.Cause.STRUCK;

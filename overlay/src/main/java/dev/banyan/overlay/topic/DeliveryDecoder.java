@@ -171,7 +171,7 @@ final class DeliveryDecoder<T> {
             MessageReader.Found found = reader.next();
             consumedBytes += reader.consumedBytes() - before;
             if (found == MessageReader.Found.MESSAGE) {
-                return state.beforeStartTime ? messageIfSinceStart(state, reader) : message(state, reader);
+                return state.beforeStartTime ? messageIfSinceStart(state, reader) : decodeMessage(state, reader);
             }
             if (found == MessageReader.Found.LOST) {
                 return singleGap(state, reader.number(), Delivery.Gap.Reason.NO_ROOM);
@@ -193,7 +193,7 @@ final class DeliveryDecoder<T> {
             return null;
         }
         endSkipping(state);
-        Optional.ofNullable(message(state, reader)).ifPresent(pending::add);
+        Optional.ofNullable(decodeMessage(state, reader)).ifPresent(pending::add);
         return pending.poll();
     }
 
@@ -205,7 +205,7 @@ final class DeliveryDecoder<T> {
         state.beforeStartTime = false;
     }
 
-    private @Nullable Delivery<T> message(StreamState state, MessageReader reader) {
+    private @Nullable Delivery<T> decodeMessage(StreamState state, MessageReader reader) {
         ByteBuffer body = reader.body();
         try {
             Headers headers = reader.hasHeaders() ? HeaderBlock.decode(body) : Headers.NONE;
@@ -270,7 +270,8 @@ final class DeliveryDecoder<T> {
             state.beforeStartTime = startTime.isPresent() && !processedNumbers.containsKey(state.publisher);
         }
         // A resumed stream continues after its last message, so that none is delivered twice.
-        resumeAt(state, at, known == null ? wanted : known.reader.lastPassed() + 1, Delivery.Gap.Reason.RELEASED);
+        resumeAt(
+                state, at, known == null ? wanted : known.reader.lastReadOrSkipped() + 1, Delivery.Gap.Reason.RELEASED);
     }
 
     /** @param bytes a heap buffer, of which this object takes ownership */
@@ -293,7 +294,7 @@ final class DeliveryDecoder<T> {
             resumeAt(
                     state,
                     resume,
-                    state.reader.lastPassed() + 1,
+                    state.reader.lastReadOrSkipped() + 1,
                     reason == GapReason.SLOW ? Delivery.Gap.Reason.SLOW : Delivery.Gap.Reason.RELEASED);
         }
     }

@@ -185,11 +185,11 @@ final class DeliveryLimiter<T> {
     /**
      * Ends the deliveries. An attempt that is recorded, but not yet delivered, is retracted.
      *
-     * @param skippedByApplication whether to also retract the attempt of a delivered, unacknowledged message
+     * @param retractsDelivered whether to also retract the attempt of a delivered, unacknowledged message
      */
-    synchronized void stop(boolean skippedByApplication) {
+    synchronized void stop(boolean retractsDelivered) {
         stopped = true;
-        if (state == State.COUNTED || (skippedByApplication && state == State.DELIVERED)) {
+        if (state == State.COUNTED || (retractsDelivered && state == State.DELIVERED)) {
             retractAttempt();
         }
         wakeReader();

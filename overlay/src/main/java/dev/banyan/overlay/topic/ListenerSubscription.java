@@ -47,7 +47,7 @@ final class ListenerSubscription<T> implements Subscription {
             TopicWiring wiring, TopicCodec<T> codec, ListenOptions options, BiConsumer<String, Delivery<T>> listener) {
         ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, options, false, listener);
         subscription.reader.open(options);
-        wiring.listeners().add(subscription);
+        wiring.listenerSubscriptions().add(subscription);
         subscription.wake();
         return subscription;
     }
@@ -197,7 +197,7 @@ final class ListenerSubscription<T> implements Subscription {
     }
 
     private void complete(@Nullable Throwable failure) {
-        wiring.listeners().remove(this);
+        wiring.listenerSubscriptions().remove(this);
         if (failure == null) {
             ended.complete(Done.getInstance());
         } else {

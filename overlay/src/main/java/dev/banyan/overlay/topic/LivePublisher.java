@@ -386,7 +386,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private void expireReceipts() {
         synchronized (lock) {
             long now = wiring.runtime().nanoClock().getAsLong();
-            fail(
+            failReceipts(
                     receipts.takeOverdue(now),
                     waiting -> new OverlayException("no " + ack + " acknowledgement for message " + waiting.number()
                             + " of publisher " + name() + " within " + Durations.format(timeout)
@@ -402,7 +402,8 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    private void fail(List<PendingReceipts.Pending> waiting, Function<PendingReceipts.Pending, OverlayException> why) {
+    private void failReceipts(
+            List<PendingReceipts.Pending> waiting, Function<PendingReceipts.Pending, OverlayException> why) {
         if (!waiting.isEmpty()) {
             callbacks.execute(() -> waiting.forEach(next -> next.receipt().completeExceptionally(why.apply(next))));
         }
@@ -420,25 +421,25 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     /** Fails or completes receipts according to a verdict, or lets them wait for the stored copies. Under the lock. */
-    private void settle(List<PendingReceipts.Pending> waiting, Verdict delivery) {
-        if (delivery.problem().isPresent()) {
-            String problem = delivery.problem().get();
+    private void settle(List<PendingReceipts.Pending> waiting, Verdict verdict) {
+        if (verdict.problem().isPresent()) {
+            String problem = verdict.problem().get();
             if (verdictError == null) {
                 verdictError = new OverlayException("a message of publisher " + name() + " " + problem);
             }
-            fail(
+            failReceipts(
                     waiting,
                     next -> new OverlayException(
                             "message " + next.number() + " of publisher " + name() + " " + problem));
         } else if (!waiting.isEmpty() && awaitsStore.getAsBoolean()) {
-            waiting.forEach(next -> awaitCopies(next, delivery));
+            waiting.forEach(next -> awaitCopies(next, verdict));
         } else if (!waiting.isEmpty()) {
-            callbacks.execute(() -> waiting.forEach(next -> succeed(next, delivery.members(), delivery)));
+            callbacks.execute(() -> waiting.forEach(next -> succeed(next, verdict.members(), verdict)));
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-    private void awaitCopies(PendingReceipts.Pending waiting, Verdict delivery) {
+    private void awaitCopies(PendingReceipts.Pending waiting, Verdict verdict) {
         if (storedAcks == null) {
             storedAcks = wiring.durable()
                     .orElseThrow()
@@ -447,7 +448,7 @@ final class LivePublisher<T> implements Publisher<T> {
         CompletableFuture<Integer> copies = new CompletableFuture<>();
         copies.whenComplete((count, failure) -> {
             if (failure == null) {
-                succeed(waiting, storedCopies == 0 && ack == Ack.ALL ? delivery.members() : count, delivery);
+                succeed(waiting, storedCopies == 0 && ack == Ack.ALL ? verdict.members() : count, verdict);
             } else {
                 waiting.receipt()
                         .completeExceptionally(
@@ -459,16 +460,10 @@ final class LivePublisher<T> implements Publisher<T> {
         storedAcks.await(waiting.from(), waiting.number(), waiting.deadlineNanos() - timeout.toNanos(), copies);
     }
 
-    private void succeed(PendingReceipts.Pending waiting, int members, Verdict delivery) {
+    private void succeed(PendingReceipts.Pending waiting, int members, Verdict verdict) {
         waiting.receipt()
                 .complete(new Receipt(
-                        wiring.topic(),
-                        id,
-                        waiting.number(),
-                        ack,
-                        members,
-                        delivery.departed(),
-                        delivery.rootChanged()));
+                        wiring.topic(), id, waiting.number(), ack, members, verdict.departed(), verdict.rootChanged()));
     }
 
     /**
@@ -482,7 +477,7 @@ final class LivePublisher<T> implements Publisher<T> {
             acknowledgement.run();
             cancelTimerIfFinished();
         } else if (contact == GroupContact.MISSED || (stopReason.isPresent() && receipts.isIdle())) {
-            fail(
+            failReceipts(
                     receipts.takeAll(),
                     waiting -> new OverlayException(
                             "message " + waiting.number() + " of publisher " + name() + " is lost: " + NO_CONTACT));
@@ -588,7 +583,7 @@ final class LivePublisher<T> implements Publisher<T> {
 
                 OverlayException error = stoppedError(withheldAck == null ? reason : reason + ", and " + NO_CONTACT);
 
-                fail(receipts.takeAll(), _ -> error);
+                failReceipts(receipts.takeAll(), _ -> error);
                 cancelTimerIfFinished();
             }
         }

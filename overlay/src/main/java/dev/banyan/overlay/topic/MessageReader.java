@@ -126,7 +126,7 @@ final class MessageReader {
     }
 
     /** The highest message number that has been read, or is to be skipped because it is below {@code wantedFrom}. */
-    long lastPassed() {
+    long lastReadOrSkipped() {
         return Math.max(number, wantedFrom - 1);
     }
 

@@ -178,8 +178,8 @@ final class SubscriptionReader<T> {
     }
 
     /** See {@link DeliveryLimiter#stop}. Any thread. */
-    void stopLimiter(boolean orderly) {
-        Optional.ofNullable(limiter).ifPresent(currentLimiter -> currentLimiter.stop(orderly));
+    void stopLimiter(boolean retractsDelivered) {
+        Optional.ofNullable(limiter).ifPresent(currentLimiter -> currentLimiter.stop(retractsDelivered));
     }
 
     /** Whether {@link #retry} may be called for a failed delivery: it is a message under a {@link DeliveryLimit}. */

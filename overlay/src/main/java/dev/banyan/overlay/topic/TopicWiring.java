@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
  * The dependencies of a topic's publishers and subscriptions.
  *
  * @param topic the topic's name, or the text of a pattern
- * @param listeners the group's open subscriptions whose listeners run on pooled threads
+ * @param listenerSubscriptions the group's open subscriptions whose listeners run on pooled threads
  * @param durable the group's durable topics; empty if messages can only be delivered live
  * @param key the topic's name, or the {@code TopicFilter.key} of the pattern
  */
@@ -21,7 +21,7 @@ record TopicWiring(
         TopicSettings settings,
         TopicRuntime runtime,
         RecipientResolver resolver,
-        Set<ListenerSubscription<?>> listeners,
+        Set<ListenerSubscription<?>> listenerSubscriptions,
         SubscriberSurvey survey,
         String key,
         Optional<DurableTopics> durable) {
@@ -30,6 +30,7 @@ record TopicWiring(
     }
 
     TopicWiring forTopic(String otherTopic, String otherKey) {
-        return new TopicWiring(otherTopic, streams, settings, runtime, resolver, listeners, survey, otherKey, durable);
+        return new TopicWiring(
+                otherTopic, streams, settings, runtime, resolver, listenerSubscriptions, survey, otherKey, durable);
     }
 }

@@ -65,7 +65,7 @@ public final class Topics {
      * other listeners finish once the node has left and they have handled all received messages.
      */
     public CompletableFuture<?> finishListeners() {
-        return CompletableFuture.allOf(wiring.listeners().stream()
+        return CompletableFuture.allOf(wiring.listenerSubscriptions().stream()
                         .flatMap(listener -> listener.prepareShutdown().stream())
                         .toArray(CompletableFuture<?>[]::new))
                 .handle((_, failure) -> failure == null);

@@ -114,7 +114,7 @@ class LargeDownloadTest {
     }
 
     private static FetchOptions withDigestOf(byte[] content) {
-        return PLAIN.withDigest(Sha256.text(Sha256.create().digest(content)));
+        return PLAIN.withDigest(Sha256.formatDigest(Sha256.create().digest(content)));
     }
 
     private static boolean isValidation(HttpExchange exchange) {

@@ -38,7 +38,7 @@ class LeaverResultTest {
     }
 
     private static void whenReceived(Group group, Runnable action) {
-        ((GroupMember) group).history().onReceived(file -> action.run());
+        ((GroupMember) group).history().onNewOrChangedFile(file -> action.run());
     }
 
     /** Every other one goes out with its announcement. */

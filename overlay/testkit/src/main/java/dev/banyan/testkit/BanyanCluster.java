@@ -46,10 +46,10 @@ public final class BanyanCluster
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final List<String> initialNames;
-    private final Set<String> edges = new LinkedHashSet<>();
+    private final Set<String> edgeNames = new LinkedHashSet<>();
     private final Map<String, TestNode> nodes = new LinkedHashMap<>();
     private BiFunction<String, OverlaySettings, OverlaySettings> customizer = (_, settings) -> settings;
-    private String group = "main";
+    private String groupName = "main";
     private Duration timeout = Duration.ofMinutes(1);
 
     private FaultInjector faults = new FaultInjector();
@@ -104,7 +104,7 @@ public final class BanyanCluster
                 throw new IllegalArgumentException(
                         "'" + name + "' is already a core node; give the edge node another name");
             }
-            edges.add(name);
+            edgeNames.add(name);
         }
         return this;
     }
@@ -116,7 +116,7 @@ public final class BanyanCluster
      */
     public synchronized BanyanCluster withGroup(String name) {
         requireStopped();
-        group = name;
+        groupName = name;
         return this;
     }
 
@@ -159,7 +159,7 @@ public final class BanyanCluster
         boolean started = false;
         try {
             initialNames.forEach(this::launch);
-            edges.forEach(this::launch);
+            edgeNames.forEach(this::launch);
             awaitConvergence();
             started = true;
             return this;
@@ -193,7 +193,7 @@ public final class BanyanCluster
     private void launch(String name) {
         List<Overlay> seeds = seedsFor(name);
         OverlaySettings settings = TestNode.settings(name, requireRunning().resolve(name));
-        if (edges.contains(name)) {
+        if (edgeNames.contains(name)) {
             settings = settings.withEdgeSeeds(
                     seeds.stream().map(Overlay::dataAddress).toList());
         } else {
@@ -206,7 +206,7 @@ public final class BanyanCluster
                 throw new IllegalArgumentException("withSettings renamed node " + name + " to " + overlay.name()
                         + "; set names in BanyanCluster.of");
             }
-            nodes.put(name, new TestNode(overlay, group));
+            nodes.put(name, new TestNode(overlay, groupName));
         } catch (RuntimeException e) {
             faults.kill(overlay);
             throw e;
@@ -241,7 +241,7 @@ public final class BanyanCluster
     public synchronized Group group(String name) {
         return find(name)
                 .group()
-                .orElseThrow(() -> new IllegalStateException("node " + name + " has not joined group " + group));
+                .orElseThrow(() -> new IllegalStateException("node " + name + " has not joined group " + groupName));
     }
 
     /** Returns the temporary directory in which a node stores received files, unless its settings or the test choose another. */
@@ -311,8 +311,8 @@ public final class BanyanCluster
         for (List<String> mismatches = viewMismatches(); !mismatches.isEmpty(); mismatches = viewMismatches()) {
             Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
             if (waited.compareTo(timeout) > 0 || Thread.currentThread().isInterrupted()) {
-                throw new AssertionError("group " + group + " has not converged after " + waited.toMillis() + " ms: "
-                        + String.join("; ", mismatches));
+                throw new AssertionError("group " + groupName + " has not converged after " + waited.toMillis()
+                        + " ms: " + String.join("; ", mismatches));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
@@ -328,7 +328,7 @@ public final class BanyanCluster
                 if (!listed.equals(expected)) {
                     mismatches.add(node.name() + " lists " + listed + " instead of " + expected);
                 } else if (node.isCore()) {
-                    expected.removeAll(edges);
+                    expected.removeAll(edgeNames);
                     Set<String> cores = node.clusterMembers();
                     if (!cores.equals(expected)) {
                         mismatches.add(node.name() + " reaches the core nodes " + cores + " instead of " + expected);

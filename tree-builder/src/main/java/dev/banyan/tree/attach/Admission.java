@@ -39,19 +39,19 @@ final class Admission {
         Optional<List<NodeId>> localPeers = site.map(
                         other -> parts.roster.natMembers().localPeersOf(other, from))
                 .filter(peers -> !peers.isEmpty());
-        return new AttachMessage.ProbeReply(probe.sequence(), position(slotOf(from, needsNatSlot)), localPeers);
+        return new AttachMessage.ProbeReply(probe.sequence(), position(usualSlotOf(from, needsNatSlot)), localPeers);
     }
 
     /** Returns this node's position in the tree, with the number of free slots that the given member may take. */
     Position position(Member requester) {
-        return position(slotOf(requester));
+        return position(usualSlotOf(requester));
     }
 
-    private Slot slotOf(Member requester) {
-        return slotOf(requester.id(), requester.isBehindNatFor(context.site()));
+    private Slot usualSlotOf(Member requester) {
+        return usualSlotOf(requester.id(), requester.isBehindNatFor(context.site()));
     }
 
-    private static Slot slotOf(NodeId requester, boolean needsNatSlot) {
+    private static Slot usualSlotOf(NodeId requester, boolean needsNatSlot) {
         if (needsNatSlot) {
             return Slot.NAT;
         }
@@ -82,7 +82,7 @@ final class Admission {
                     new AttachMessage.AttachRefused(request.sequence(), refusal.get(), position(request.child())));
         } else if (mayReserve(from, request)) {
             accept(from, request);
-        } else if (slotOf(request.child()) != Slot.ORDINARY) {
+        } else if (usualSlotOf(request.child()) != Slot.ORDINARY) {
             redirect(from, request);
         } else if (tryReplaceLostParent(from, request) || parts.handover.tryBegin(from, request)) {
             // The response has been sent, or will be sent when the handover completes or times out.
@@ -116,7 +116,7 @@ final class Admission {
      * even a slot that is kept for orphans.
      */
     void respondAfterHandover(NodeId from, AttachRequest request) {
-        if (refusal(from, request).isEmpty() && children.freeOrphanSlots() > 0) {
+        if (refusal(from, request).isEmpty() && children.freeSlotsForOrphans() > 0) {
             accept(from, request);
         } else {
             respond(from, request);
@@ -189,17 +189,17 @@ final class Admission {
     private boolean tryReplaceLostParent(NodeId from, AttachRequest request) {
         NodeId parent = request.urgency() == Urgency.ORPHAN ? parts.roster.parentOf(from) : null;
         Child lost = parent == null ? null : children.get(parent);
-        if (lost == null || !lost.silent) {
+        if (lost == null || !lost.isSuspected) {
             return false;
         }
         boolean hadReservation = children.hasReservation(from);
-        parts.changes.dropChild(lost.id(), "unresponsive, and its children are looking for new parents");
+        parts.changes.disconnectChild(lost.id(), "unresponsive, and its children are looking for new parents");
         if (!hadReservation && children.hasReservation(from)) {
             // The requester was waiting for a handover of that slot. Removing the child completed it and sent the
             // response.
             return true;
         }
-        if (children.freeOrphanSlots() == 0) {
+        if (children.freeSlotsForOrphans() == 0) {
             return false;
         }
         accept(from, request);
@@ -217,7 +217,9 @@ final class Admission {
         Optional<NodeId> displacedId = request.childToMoveBelow();
         if (displacedId.isPresent()) {
             Child displaced = children.get(displacedId.get());
-            return displaced != null && !parts.improvement.wasAskedToMove(displaced) && children.freeOrphanSlots() > 0;
+            return displaced != null
+                    && !parts.improvement.wasRecentlyAskedToMove(displaced)
+                    && children.freeSlotsForOrphans() > 0;
         }
         return freeSlots(slot, request.urgency()) > 0;
     }

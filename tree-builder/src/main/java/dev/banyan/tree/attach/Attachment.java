@@ -76,7 +76,7 @@ public final class Attachment implements TreeProtocol {
         if (!inputs.isStarted()) {
             return;
         }
-        parts.reachability.reservationsExpired(parts.children.expireReservations());
+        parts.reachability.recordMissedDials(parts.children.expireReservations());
         parts.handover.tick();
         parts.search.tick();
         parts.reconnect.tick();

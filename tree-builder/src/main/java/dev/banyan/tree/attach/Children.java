@@ -56,7 +56,7 @@ final class Children {
         Coordinate coordinate;
         long askedToMoveAtNanos = Long.MIN_VALUE;
         /** Whether the child's link is suspect because nothing has been received on it recently. */
-        boolean silent;
+        boolean isSuspected;
         /** The subtree size in the child's last report; 0 before the first report, or below protocol version 5. */
         int reportedSize;
 
@@ -199,7 +199,7 @@ final class Children {
     }
 
     /** Returns the free ordinary slots that an orphan may take: all of them, including those kept for orphans. */
-    int freeOrphanSlots() {
+    int freeSlotsForOrphans() {
         return free(Slot.ORDINARY);
     }
 

@@ -20,7 +20,7 @@ final class Displacement {
      * @param freeSlots the slots that the node could give to the displaced child
      */
     record Searcher(Urgency urgency, long freeSlotCost, int subtreeSize, int freeSlots, Place place) {
-        boolean isMoving() {
+        boolean isLook() {
             return urgency == Urgency.MOVE;
         }
 
@@ -30,7 +30,7 @@ final class Displacement {
 
         /** Returns the cost of the best position that the node can have without displacing a child. */
         long alternativeNanos(ParentCost cost) {
-            return isMoving() ? Math.min(freeSlotCost, place.costNanos(cost, subtreeSize)) : freeSlotCost;
+            return isLook() ? Math.min(freeSlotCost, place.costNanos(cost, subtreeSize)) : freeSlotCost;
         }
     }
 
@@ -101,10 +101,10 @@ final class Displacement {
         boolean childIsAncestor = searcher.place().pathContains(hint.child());
         // If the parent has a free orphan slot, this node can attach before the child moves. Otherwise the child must
         // first move below this node, which would form a cycle if the child is an ancestor of this node.
-        boolean childCanMoveFirst = !childIsAncestor && (searcher.isMoving() || searcher.foundNoFreeSlot());
+        boolean childCanMoveFirst = !childIsAncestor && (searcher.isLook() || searcher.foundNoFreeSlot());
         boolean addsNoSitePenalty = ParentCost.penaltyBetweenNanos(hint.site(), context.self.site())
                 <= ParentCost.penaltyBetweenNanos(hint.site(), parentPosition.site());
-        boolean mustDisplace = !searcher.isMoving() && searcher.foundNoFreeSlot();
+        boolean mustDisplace = !searcher.isLook() && searcher.foundNoFreeSlot();
         if (searcher.freeSlots() > 0
                 && (hasFreeOrphanSlot || childCanMoveFirst)
                 && (addsNoSitePenalty || mustDisplace)) {
@@ -118,15 +118,17 @@ final class Displacement {
             return option;
         }
         Optional<NodeId> currentParent = Optional.ofNullable(searcher.place().parent());
-        if (searcher.isMoving() && !hasFreeOrphanSlot && !childIsAncestor && currentParent.isPresent()) {
-            option = option.orBetter(exchange.swapCostNanos(searcher, parent, parentPosition, hint), currentParent);
+        if (searcher.isLook() && !hasFreeOrphanSlot && !childIsAncestor && currentParent.isPresent()) {
+            option = option.orBetter(
+                    exchange.swapCostChangeNanos(searcher, parent, parentPosition, hint), currentParent);
         }
-        if (searcher.isMoving()
+        if (searcher.isLook()
                 && !hasFreeOrphanSlot
                 && currentParent.equals(Optional.of(hint.child()))
                 && searcher.freeSlots() > 0) {
             option = option.orBetter(
-                    exchange.parentSwapCostNanos(searcher, parent, parentPosition, hint), Optional.of(context.id()));
+                    exchange.parentSwapCostChangeNanos(searcher, parent, parentPosition, hint),
+                    Optional.of(context.id()));
         }
         return option;
     }

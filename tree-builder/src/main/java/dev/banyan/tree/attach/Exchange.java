@@ -28,7 +28,7 @@ final class Exchange {
      *     Only a negative result justifies the swap. The result is 0 if the searching node would save too little, or if
      *     the coordinates are unknown or too uncertain
      */
-    long swapCostNanos(Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
+    long swapCostChangeNanos(Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
         Coordinate searcherParentCoordinate = searcher.place().parentCoordinate();
         Coordinate childCoordinate = hint.coordinate();
         long savedNanos = savingNanos(searcher, parent, position);
@@ -49,8 +49,9 @@ final class Exchange {
                 + requiredSaving;
     }
 
-    /** Like {@link #swapCostNanos}, but the child is the searching node's own parent, and would move below the searching node. */
-    long parentSwapCostNanos(Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
+    /** Like {@link #swapCostChangeNanos}, but the child is the searching node's own parent, and would move below the searching node. */
+    long parentSwapCostChangeNanos(
+            Searcher searcher, CandidateTable.KnownPeer parent, Position position, ChildHint hint) {
         long savedNanos = savingNanos(searcher, parent, position);
         if (savedNanos == 0) {
             return 0;

@@ -156,12 +156,12 @@ final class FailoverState {
                     new FailoverPlanner.Anchor(successor.id(), successor.dataAddress(), successor.site(), rtt, slots),
                     children.ordinary());
         }
-        @Nullable NodeId grandparent = place.parent();
-        return grandparent == null
+        @Nullable NodeId parent = place.parent();
+        return parent == null
                 ? sentPlan
                 : FailoverPlanner.plan(
                         new FailoverPlanner.Anchor(
-                                grandparent, place.parentAddress(), place.parentSite(), place.parentRttNanos(), 1),
+                                parent, place.parentAddress(), place.parentSite(), place.parentRttNanos(), 1),
                         children.ordinary());
     }
 }

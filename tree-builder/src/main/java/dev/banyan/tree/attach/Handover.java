@@ -43,7 +43,7 @@ final class Handover {
             pending = new Pending(child.id(), requester, request, current.deadlineNanos());
             return true;
         }
-        if (current != null || parts.improvement.wasAskedToMove(child) || parts.search.isMoving()) {
+        if (current != null || parts.improvement.wasRecentlyAskedToMove(child) || parts.search.isMoving()) {
             return false;
         }
         long deadlineNanos = context.now() + AttachSettings.HANDOVER_TIME.toNanos();

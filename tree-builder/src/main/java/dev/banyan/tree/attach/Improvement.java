@@ -135,7 +135,7 @@ final class Improvement {
             for (Child child : parts.children.ordinary()) {
                 boolean fits =
                         child.member.site().equals(member.site()) && !child.id().equals(parts.roster.via(member.id()));
-                if (fits && !wasAskedToMove(child)) {
+                if (fits && !wasRecentlyAskedToMove(child)) {
                     askToMove(child, member.id());
                     return;
                 }
@@ -223,7 +223,7 @@ final class Improvement {
         Child smallest = null;
         for (Child child : parts.children.ordinary()) {
             boolean smaller = smallest == null || parts.roster.size(child.id()) < parts.roster.size(smallest.id());
-            if (!wasAskedToMove(child) && smaller) {
+            if (!wasRecentlyAskedToMove(child) && smaller) {
                 smallest = child;
             }
         }
@@ -244,7 +244,7 @@ final class Improvement {
                 > ParentCost.penaltyBetweenNanos(moved.member.site(), context.self.site());
     }
 
-    boolean wasAskedToMove(Child child) {
+    boolean wasRecentlyAskedToMove(Child child) {
         return child.askedToMoveAtNanos != Long.MIN_VALUE
                 && context.now() - child.askedToMoveAtNanos < 2 * AttachSettings.IMPROVE_INTERVAL.toNanos();
     }

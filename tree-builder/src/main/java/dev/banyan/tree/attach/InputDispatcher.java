@@ -182,7 +182,7 @@ final class InputDispatcher {
                 parts.claims.rootLost(input.processGone());
             }
         } else {
-            parts.changes.childGone(peer, input.cause(), input.processGone(), false);
+            parts.changes.removeChild(peer, input.cause(), input.processGone(), false);
         }
     }
 
@@ -212,7 +212,7 @@ final class InputDispatcher {
     private void setChildSuspected(NodeId peer, boolean suspected) {
         Child child = parts.children.get(peer);
         if (child != null) {
-            child.silent = suspected;
+            child.isSuspected = suspected;
             context.publish(new TreeEvent.ChildSuspected(peer, suspected));
         }
     }

@@ -146,11 +146,11 @@ final class ParentChoice {
                 fullCost = costNanos;
             }
         }
-        boolean isMove = goal.urgency() == Urgency.MOVE;
-        int limit = isMove ? AttachSettings.LOOK_REDIRECTS_MAX : JOIN_REDIRECTS_MAX;
+        boolean isLook = goal.urgency() == Urgency.MOVE;
+        int limit = isLook ? AttachSettings.LOOK_REDIRECTS_MAX : JOIN_REDIRECTS_MAX;
         boolean prefersFull =
                 goal.urgency() != Urgency.ORPHAN && !context.starved && fullCost < openCost && redirects.size() < limit;
-        boolean asksFullPeer = full != null && (open == null ? !isMove || redirects.size() < limit : prefersFull);
+        boolean asksFullPeer = full != null && (open == null ? !isLook || redirects.size() < limit : prefersFull);
         if (asksFullPeer && full != null) {
             return Optional.of(new Choice(full.node));
         }

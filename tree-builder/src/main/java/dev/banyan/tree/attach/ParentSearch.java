@@ -119,7 +119,7 @@ final class ParentSearch {
      */
     private final LinkedHashMap<NodeId, Integer> unansweredProbes = new LinkedHashMap<>();
 
-    private final Blocklist blocked;
+    private final Blocklist blocklist;
 
     /** The peers that granted a slot in this search, and to which no link could be opened. */
     private final Set<NodeId> undialable = new TreeSet<>();
@@ -137,7 +137,7 @@ final class ParentSearch {
         this.probes = parts.probes;
         this.peers = new SearchPeers(parts);
         this.reasons = new PlaceReasons(context.id(), table, parts.cost);
-        this.blocked = new Blocklist(context);
+        this.blocklist = new Blocklist(context);
     }
 
     boolean isActive() {
@@ -256,7 +256,7 @@ final class ParentSearch {
         undialable.clear();
         parts.lastResort.roundEnded();
         requests.forgetAll();
-        blocked.dropExpired();
+        blocklist.dropExpired();
         probes.clear();
     }
 
@@ -375,7 +375,7 @@ final class ParentSearch {
                 toProbe.add(hint.child());
             }
         }
-        blocked.add(from, context.settings.requestTimeout().toNanos());
+        blocklist.add(from, context.settings.requestTimeout().toNanos());
         if (isAnswer(from, redirected.sequence()) || phase == Phase.WAITING) {
             resume();
         }
@@ -405,7 +405,7 @@ final class ParentSearch {
         boolean isTemporary = refused.refusal() == AttachMessage.Refusal.NOT_ATTACHED
                 || refused.refusal() == AttachMessage.Refusal.MOVING;
         long blockForNanos = isTemporary ? RETRY_DELAY.toNanos() : blockNanos();
-        blocked.add(from, blockForNanos);
+        blocklist.add(from, blockForNanos);
         resume();
     }
 
@@ -483,7 +483,7 @@ final class ParentSearch {
         if (isDialling(peer)) {
             undialable.add(peer);
         }
-        blocked.add(peer, blockNanos());
+        blocklist.add(peer, blockNanos());
         answered.remove(peer);
         redirects.remove(peer);
     }
@@ -552,13 +552,13 @@ final class ParentSearch {
                 redirects,
                 triedChildren,
                 parts.roster.sizeWithSelf(),
-                parts.children.freeOrphanSlots(),
+                parts.children.freeSlotsForOrphans(),
                 place);
         if (best.isEmpty() && (currentGoal.persistent() || currentGoal.cause() == Cause.BETTER_ROOT)) {
             best = parts.lastResort.choose(
                     redirects, node -> isSilent(node) || undialable.contains(node), peers::isExcluded);
         }
-        if (best.isEmpty() && currentGoal.urgency() != Urgency.MOVE && parts.children.freeOrphanSlots() > 0) {
+        if (best.isEmpty() && currentGoal.urgency() != Urgency.MOVE && parts.children.freeSlotsForOrphans() > 0) {
             best = parts.choice.displaceSilentLeaf(redirects, triedChildren, this::isSilent, place);
         }
         if (best.isPresent()) {
@@ -592,7 +592,7 @@ final class ParentSearch {
     }
 
     private boolean isUsable(NodeId node) {
-        return !blocked.contains(node) && !peers.isExcluded(node) && !lacksBetterRoot(node);
+        return !blocklist.contains(node) && !peers.isExcluded(node) && !lacksBetterRoot(node);
     }
 
     /**

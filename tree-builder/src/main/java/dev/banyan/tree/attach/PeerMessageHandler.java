@@ -221,7 +221,7 @@ final class PeerMessageHandler {
 
     private void onDetached(NodeId from, AttachMessage.Detached message) {
         boolean left = message.leaving();
-        parts.changes.childGone(from, left ? "left the group" : "moved to another parent", left, left);
+        parts.changes.removeChild(from, left ? "left the group" : "moved to another parent", left, left);
     }
 
     private void onPace(NodeId from, AttachMessage.Pace message) {

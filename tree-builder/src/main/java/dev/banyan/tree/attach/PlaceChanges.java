@@ -24,7 +24,7 @@ final class PlaceChanges {
     private @Nullable NodeId lostParent;
     private boolean lostParentIsDead;
     private long nextSearchAnnouncementNanos;
-    private long nextForwardNanos = Long.MIN_VALUE;
+    private long nextAdriftForwardNanos = Long.MIN_VALUE;
 
     PlaceChanges(AttachParts parts) {
         this.parts = parts;
@@ -84,8 +84,9 @@ final class PlaceChanges {
      * acts on it.
      */
     void forwardAdrift(AttachMessage.Adrift message, boolean rootLost) {
-        if (rootLost || (!mustAnnounceSearch() && context.now() >= nextForwardNanos)) {
-            nextForwardNanos = context.now() + context.settings.beaconInterval().toNanos() / 2;
+        if (rootLost || (!mustAnnounceSearch() && context.now() >= nextAdriftForwardNanos)) {
+            nextAdriftForwardNanos =
+                    context.now() + context.settings.beaconInterval().toNanos() / 2;
             parts.rootDuty.sendToChildren(message);
         }
     }
@@ -228,13 +229,13 @@ final class PlaceChanges {
     }
 
     /** Removes a child and closes its link. If the child is alive, it searches for another parent. */
-    void dropChild(NodeId child, String reason) {
+    void disconnectChild(NodeId child, String reason) {
         context.addEffect(new Effect.CloseLink(child, reason));
-        childGone(child, reason, false, false);
+        removeChild(child, reason, false, false);
     }
 
     /** Removes a child without closing its link. {@link MembershipRecord} describes {@code gone} and {@code left}. */
-    void childGone(NodeId child, String reason, boolean gone, boolean left) {
+    void removeChild(NodeId child, String reason, boolean gone, boolean left) {
         Child removed = parts.children.remove(child);
         if (removed == null) {
             return;
@@ -242,7 +243,7 @@ final class PlaceChanges {
         context.publish(new TreeEvent.ChildDetached(child, reason));
         parts.roster.apply(
                 child, new MembershipRecord(removed.member, removed.attachNumber, Optional.empty(), gone, left));
-        if (gone || removed.silent) {
+        if (gone || removed.isSuspected) {
             // Tree builders pause while the tree is idle, so end the idle state everywhere to let them see the loss.
             parts.idle.treeChanged();
         }

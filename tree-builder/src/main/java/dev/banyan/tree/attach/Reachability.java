@@ -84,12 +84,12 @@ final class Reachability {
     /** Records that a displaced child has not dialled this node in time. Ignored under overload. */
     void handoverTimedOut() {
         if (!context.starved && context.overload.factor() == 1) {
-            reservationsExpired(1);
+            recordMissedDials(1);
         }
     }
 
     /** Records that {@code count} expected children have not dialled in time. Steps down after too many misses. */
-    void reservationsExpired(int count) {
+    void recordMissedDials(int count) {
         if (count == 0
                 || !context.id().isEdge()
                 || context.self.isBehindNat()

@@ -25,7 +25,7 @@ final class RootClaims {
     /** The root that this node, as its successor, has last probed. */
     private @Nullable Member probedRoot;
 
-    private long heartbeatAtProbe;
+    private long heartbeatNumberAtProbe;
     /** The last root whose process was reported dead. Ignored when members that do not know this name it as root. */
     private @Nullable NodeId deadRoot;
     /** The leaving root that this node has replaced. Ignored when members name it as root, although it ranks higher. */
@@ -75,7 +75,7 @@ final class RootClaims {
         if (root != null && decisionNanos == Long.MAX_VALUE) {
             decisionNanos = context.now() + context.extendedNanos(context.settings.probeTimeout());
             probedRoot = root;
-            heartbeatAtProbe = place.beaconNumber();
+            heartbeatNumberAtProbe = place.beaconNumber();
             context.send(root.id(), new AttachMessage.ProbeRequest(0));
         }
     }
@@ -113,7 +113,7 @@ final class RootClaims {
      */
     private boolean isRootStillSilent() {
         Member root = place.root();
-        return root != null && root.equals(probedRoot) && place.beaconNumber() <= heartbeatAtProbe;
+        return root != null && root.equals(probedRoot) && place.beaconNumber() <= heartbeatNumberAtProbe;
     }
 
     /**

@@ -157,7 +157,7 @@ final class SearchPeers {
                 Urgency.MOVE,
                 Long.MAX_VALUE,
                 parts.roster.sizeWithSelf(),
-                parts.children.freeOrphanSlots(),
+                parts.children.freeSlotsForOrphans(),
                 parts.place);
         return parts.lookCandidates.isPromising(known.position, hint, boundNanos, parts.roster.sizeWithSelf())
                 || (searcher.freeSlots() > 0

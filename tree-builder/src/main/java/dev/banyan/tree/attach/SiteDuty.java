@@ -25,7 +25,7 @@ final class SiteDuty {
     private static final long INTERVAL_MIN_NANOS = Duration.ofSeconds(3).toNanos();
 
     /** A round visits all members, so the shortest interval is scaled by {@code max(1, members / this value)}. */
-    private static final int MEMBERS_PER_STEP = 5000;
+    private static final int MEMBERS_PER_MIN_INTERVAL = 5000;
 
     /** The number of rounds in an unchanged tree after which the interval between rounds starts to double. */
     private static final int ROUNDS_BEFORE_BACKOFF = 8;
@@ -222,7 +222,8 @@ final class SiteDuty {
 
     private long intervalNanos() {
         int doublings = Math.min(DOUBLINGS_MAX, Math.max(0, roundsSinceRestart - ROUNDS_BEFORE_BACKOFF));
-        return Backoff.doubled(INTERVAL_MIN_NANOS * Math.max(1, parts.roster.size() / MEMBERS_PER_STEP), doublings);
+        return Backoff.doubled(
+                INTERVAL_MIN_NANOS * Math.max(1, parts.roster.size() / MEMBERS_PER_MIN_INTERVAL), doublings);
     }
 
     /** Runs one round of inference and advice. Returns whether another round is needed. */

@@ -58,7 +58,7 @@ final class SubtreeReports {
         if (parent == null || !hasChanges() || context.now() < nextReportNanos) {
             return;
         }
-        reportedFreeSlots = children.freeOrphanSlots();
+        reportedFreeSlots = children.freeSlotsForOrphans();
         reportedCoordinate = vivaldi.coordinate();
         reportedRosterSize = roster.size();
         coordinateDue = false;
@@ -90,6 +90,6 @@ final class SubtreeReports {
                 || place.mustReportAttachNumber()
                 || roster.hasRecordsToReport()
                 || reportedRosterSize != roster.size()
-                || reportedFreeSlots != children.freeOrphanSlots();
+                || reportedFreeSlots != children.freeSlotsForOrphans();
     }
 }

@@ -26,7 +26,7 @@ final class TreeSwitch {
     private List<NodeId> peersToProbe = List.of();
 
     private @Nullable Member betterRoot;
-    private long moveNanos = Long.MAX_VALUE;
+    private long moveAtNanos = Long.MAX_VALUE;
 
     TreeSwitch(AttachParts parts) {
         this.parts = parts;
@@ -51,17 +51,17 @@ final class TreeSwitch {
         if (context.id().isEdge() && (betterRoot == null || root.rank().isBetterThan(betterRoot.rank()))) {
             betterRoot = root;
             peersToProbe = root.id().equals(from) ? List.of(from) : List.of(root.id(), from);
-            moveNanos = context.now() + context.jittered(context.extendedNanos(MOVE_DELAY));
+            moveAtNanos = context.now() + context.jittered(context.extendedNanos(MOVE_DELAY));
         }
     }
 
     long nextWakeNanos() {
-        return moveNanos;
+        return moveAtNanos;
     }
 
     void tick() {
         Member better = betterRoot;
-        if (better == null || context.now() < moveNanos) {
+        if (better == null || context.now() < moveAtNanos) {
             return;
         }
         Member ownRoot = place.root();
@@ -71,11 +71,11 @@ final class TreeSwitch {
                 && !place.isRoot()
                 && !parts.departure.isLeaving();
         if (mayMove && parts.search.isActive()) {
-            moveNanos = context.now() + context.settings.probeTimeout().toNanos();
+            moveAtNanos = context.now() + context.settings.probeTimeout().toNanos();
             return;
         }
         betterRoot = null;
-        moveNanos = Long.MAX_VALUE;
+        moveAtNanos = Long.MAX_VALUE;
         if (mayMove) {
             parts.search.beginAmong(Goal.once(Cause.BETTER_ROOT, Urgency.JOIN), peersToProbe);
         }

@@ -100,14 +100,14 @@ public final class Forest {
         return Optional.of(new Forest(newRoster, newHomes, planned));
     }
 
-    private static int[] childLimitsIn(ForestRoster roster, int stripes, int[] homes, int stripe) {
+    private static int[] childLimitsIn(ForestRoster roster, int stripeCount, int[] homes, int stripe) {
         int[] childLimits = new int[roster.indexBound()];
         roster.childLimits().forEach((member, limit) -> {
             if (homes[member] == stripe) {
                 childLimits[member] = limit;
             }
         });
-        childLimits[roster.source()] = Homes.sourceSlots(roster, stripes, stripe);
+        childLimits[roster.source()] = Homes.sourceSlots(roster, stripeCount, stripe);
         return childLimits;
     }
 

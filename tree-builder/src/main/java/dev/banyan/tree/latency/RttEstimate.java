@@ -8,11 +8,11 @@ import java.util.Arrays;
  * Not thread-safe.
  */
 public final class RttEstimate {
-    private static final long[] NONE = {};
+    private static final long[] NO_SAMPLES = {};
 
     private final int window;
     /** A growing ring buffer. It is allocated at the second sample, because most peers are measured only once. */
-    private long[] samples = NONE;
+    private long[] samples = NO_SAMPLES;
 
     private int count;
     private int nextIndex;
@@ -41,7 +41,7 @@ public final class RttEstimate {
             minNanos = rttNanos;
             return;
         }
-        growBuffer();
+        growBufferIfNeeded();
         boolean evictsMinimum = count == window && samples[nextIndex] == minNanos;
         samples[nextIndex] = rttNanos;
         nextIndex = nextIndex + 1 == window ? 0 : nextIndex + 1;
@@ -53,7 +53,7 @@ public final class RttEstimate {
         }
     }
 
-    private void growBuffer() {
+    private void growBufferIfNeeded() {
         if (samples.length == 0) {
             samples = new long[Math.min(window, 2)];
             samples[0] = minNanos;

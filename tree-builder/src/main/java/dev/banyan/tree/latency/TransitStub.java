@@ -47,7 +47,8 @@ public final class TransitStub implements Topology {
      * A stub domain. Its exit link, number {@code linkOut} with delay {@code outNanos}, leads from router {@code
      * firstRouter + gateway} to router {@code transitRouter}. The reverse link has the number {@code linkOut + 1}.
      */
-    private record Stub(DomainPaths paths, int firstRouter, int transit, int gateway, int linkOut, int outNanos) {}
+    private record Stub(
+            DomainPaths paths, int firstRouter, int transitRouter, int gateway, int linkOut, int outNanos) {}
 
     private final DomainPaths transit;
     private final List<Stub> stubs = new ArrayList<>();
@@ -167,7 +168,10 @@ public final class TransitStub implements Topology {
         if (a == b) {
             return access + a.paths().delayNanos(routerIndexInStub(a, from), routerIndexInStub(a, to));
         }
-        return access + nanosToTransit(a, from) + transit.delayNanos(a.transit(), b.transit()) + nanosToTransit(b, to);
+        return access
+                + nanosToTransit(a, from)
+                + transit.delayNanos(a.transitRouter(), b.transitRouter())
+                + nanosToTransit(b, to);
     }
 
     /**
@@ -190,7 +194,7 @@ public final class TransitStub implements Topology {
         }
         a.paths().forEachLink(routerIndexInStub(a, from), a.gateway(), visitor);
         visitor.accept(a.linkOut());
-        transit.forEachLink(a.transit(), b.transit(), visitor);
+        transit.forEachLink(a.transitRouter(), b.transitRouter(), visitor);
         visitor.accept(b.linkOut() + 1);
         b.paths().forEachLink(b.gateway(), routerIndexInStub(b, to), visitor);
     }

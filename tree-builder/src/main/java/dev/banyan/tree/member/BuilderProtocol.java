@@ -20,10 +20,10 @@ public enum BuilderProtocol {
      */
     PLANNED(PlanMessage.class);
 
-    private final Class<? extends TreeMessage> messages;
+    private final Class<? extends TreeMessage> messageType;
 
-    BuilderProtocol(Class<? extends TreeMessage> messages) {
-        this.messages = messages;
+    BuilderProtocol(Class<? extends TreeMessage> messageType) {
+        this.messageType = messageType;
     }
 
     /** Returns the protocol with the given setting name, if there is one. */
@@ -47,7 +47,7 @@ public enum BuilderProtocol {
 
     /** Whether the message belongs to this protocol. */
     public boolean ownsMessage(TreeMessage message) {
-        return messages.isInstance(message);
+        return messageType.isInstance(message);
     }
 
     /** Returns the name used in settings and options, such as {@code nice}. */

@@ -44,7 +44,7 @@ final class Improvement {
             return;
         }
         probeNonNeighbours();
-        dropLeastUsefulLink();
+        dropRarelyUsedLink();
     }
 
     /** Requests a link to {@code member} if the route costs in its probe reply show that a link is useful enough. */
@@ -148,7 +148,7 @@ final class Improvement {
         return null;
     }
 
-    private void dropLeastUsefulLink() {
+    private void dropRarelyUsedLink() {
         if (state.degree() <= NaradaSettings.MIN_DEGREE) {
             return;
         }

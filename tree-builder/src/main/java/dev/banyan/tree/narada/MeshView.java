@@ -67,8 +67,8 @@ public record MeshView(
         for (Neighbour neighbour : state.neighbours.values()) {
             PathVector vector = neighbour.advertised;
             for (int i = 0; i < vector.size(); i++) {
-                boolean isNeighbour = vector.members[i] == neighbour.member;
-                if (!isNeighbour && vector.hasNextHop(i, state.members.self())) {
+                boolean isRouteToItself = vector.members[i] == neighbour.member;
+                if (!isRouteToItself && vector.hasNextHop(i, state.members.self())) {
                     behind.computeIfAbsent(vector.members[i].id, _ -> new ArrayList<>())
                             .add(neighbour.member.id);
                 }

@@ -214,14 +214,14 @@ final class Routing {
     /**
      * Returns the neighbour with the lowest {@link #lossIfDropped} whose link may be dropped, or null.
      *
-     * @param createdByNanos links that were created after this time are kept
+     * @param creationCutoffNanos links that were created after this time are kept
      */
     @Nullable
-    Neighbour lowestLossLink(long createdByNanos) {
+    Neighbour lowestLossLink(long creationCutoffNanos) {
         Neighbour least = null;
         double leastLoss = Double.MAX_VALUE;
         for (Neighbour neighbour : state.neighbours.values()) {
-            if (mayDrop(neighbour, NaradaSettings.MIN_DEGREE, createdByNanos)) {
+            if (mayDrop(neighbour, NaradaSettings.MIN_DEGREE, creationCutoffNanos)) {
                 double loss = lossIfDropped(neighbour);
                 if (loss < leastLoss) {
                     least = neighbour;
@@ -232,11 +232,11 @@ final class Routing {
         return least;
     }
 
-    private boolean mayDrop(Neighbour neighbour, int neighbourDegreeMin, long createdByNanos) {
+    private boolean mayDrop(Neighbour neighbour, int neighbourDegreeMin, long creationCutoffNanos) {
         return !neighbour.leaving
                 && !state.isNear(neighbour.member)
                 && neighbour.member.degree > neighbourDegreeMin
-                && neighbour.createdNanos <= createdByNanos
+                && neighbour.createdNanos <= creationCutoffNanos
                 && hasDetour(neighbour);
     }
 
@@ -244,14 +244,14 @@ final class Routing {
      * Returns the neighbour with the lowest {@link #consensusCost} whose link may be dropped, or null.
      *
      * @param neighbourDegreeMin the link is kept if the neighbour has no more than this many links
-     * @param createdByNanos links that were created after this time are kept
+     * @param creationCutoffNanos links that were created after this time are kept
      */
     @Nullable
-    Neighbour leastUsedLink(int neighbourDegreeMin, long createdByNanos) {
+    Neighbour leastUsedLink(int neighbourDegreeMin, long creationCutoffNanos) {
         Neighbour least = null;
         int leastCost = Integer.MAX_VALUE;
         for (Neighbour neighbour : state.neighbours.values()) {
-            if (mayDrop(neighbour, neighbourDegreeMin, createdByNanos)) {
+            if (mayDrop(neighbour, neighbourDegreeMin, creationCutoffNanos)) {
                 int cost = consensusCost(neighbour);
                 if (cost < leastCost) {
                     least = neighbour;

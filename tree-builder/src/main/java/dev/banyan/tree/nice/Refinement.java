@@ -35,7 +35,7 @@ final class Refinement {
     private int movingLayer = -1;
     private NodeId movingTo;
     private long movingUntilNanos;
-    private int formerLayer = -1;
+    private int ignoredLayer = -1;
     private NodeId ignoredLeader;
     private long ignoreUntilNanos;
 
@@ -86,7 +86,7 @@ final class Refinement {
 
     /** Whether this member has recently left the leader's cluster, and so ignores that leader's stale member lists. */
     boolean hasRecentlyLeft(int layer, NodeId leader) {
-        return layer == formerLayer && leader.equals(ignoredLeader) && state.now < ignoreUntilNanos;
+        return layer == ignoredLayer && leader.equals(ignoredLeader) && state.now < ignoreUntilNanos;
     }
 
     /** Handles a change of leader. If that completes a pending move, notifies the old cluster. */
@@ -95,7 +95,7 @@ final class Refinement {
             return;
         }
         movingLayer = -1;
-        formerLayer = layer;
+        ignoredLayer = layer;
         ignoredLeader = formerLeader;
         ignoreUntilNanos = state.now + IGNORE_FORMER_LEADER_BEATS * state.settings.beatNanos();
         state.counters.moves++;

@@ -20,7 +20,7 @@ final class Rendezvous {
 
     private final NiceState state;
     private final Join join;
-    private NodeId topLeader;
+    private NodeId registeredLeader;
     private int registeredLayer = -1;
     private long registeredTerm;
     private long registeredUntilNanos;
@@ -33,7 +33,7 @@ final class Rendezvous {
     Rendezvous(NiceState state, Join join) {
         this.state = state;
         this.join = join;
-        this.topLeader = state.self;
+        this.registeredLeader = state.self;
         this.registeredUntilNanos = Long.MIN_VALUE;
     }
 
@@ -55,7 +55,7 @@ final class Rendezvous {
 
     /** Expires the registration of the top leader if that leader is the given dead member. */
     void forget(NodeId dead) {
-        if (topLeader.equals(dead)) {
+        if (registeredLeader.equals(dead)) {
             registeredUntilNanos = Long.MIN_VALUE;
         }
     }
@@ -77,7 +77,7 @@ final class Rendezvous {
         if (polled.equals(state.self)) {
             pollAnswered = true;
             register(state.self, top.layer, top.term);
-            onTopLeaderNamed(topLeader);
+            onTopLeaderNamed(registeredLeader);
         } else {
             pollAnswered = false;
             state.send(polled, new NiceMessage.PollRendezvous(top.layer, top.term));
@@ -90,7 +90,7 @@ final class Rendezvous {
 
     void onPoll(NodeId from, NiceMessage.PollRendezvous poll) {
         register(from, poll.layer(), poll.term());
-        state.send(from, new NiceMessage.PollReply(topLeader, registeredLayer));
+        state.send(from, new NiceMessage.PollReply(registeredLeader, registeredLayer));
     }
 
     void onPollReply(NodeId from, NiceMessage.PollReply reply) {
@@ -116,9 +116,9 @@ final class Rendezvous {
     }
 
     private void answerTopQuery(NodeId from, NiceMessage.Query query) {
-        boolean registeredElsewhere = isRegistrationValid() && !topLeader.equals(state.self);
-        if (registeredElsewhere && !topLeader.equals(from)) {
-            redirect(from, query, topLeader);
+        boolean registeredElsewhere = isRegistrationValid() && !registeredLeader.equals(state.self);
+        if (registeredElsewhere && !registeredLeader.equals(from)) {
+            redirect(from, query, registeredLeader);
         } else if (state.isTopLeader()) {
             answer(from, query.nonce(), state.layers.get(state.topLayer()));
         } else if (!state.layers.isEmpty()) {
@@ -149,9 +149,9 @@ final class Rendezvous {
     private void register(NodeId node, int layer, long term) {
         boolean better = layer > registeredLayer
                 || (layer == registeredLayer && term > registeredTerm)
-                || (layer == registeredLayer && term == registeredTerm && node.compareTo(topLeader) < 0);
-        if (!isRegistrationValid() || node.equals(topLeader) || better) {
-            topLeader = node;
+                || (layer == registeredLayer && term == registeredTerm && node.compareTo(registeredLeader) < 0);
+        if (!isRegistrationValid() || node.equals(registeredLeader) || better) {
+            registeredLeader = node;
             registeredLayer = layer;
             registeredTerm = term;
             long pollIntervalNanos = state.settings.rendezvousPoll().toNanos();

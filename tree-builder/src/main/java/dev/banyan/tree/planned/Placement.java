@@ -22,7 +22,7 @@ final class Placement {
 
     private long lastResponseNanos;
     private long nextHeartbeatNanos = PlanState.NEVER;
-    private boolean refused;
+    private boolean refusalReported;
 
     Placement(PlanState state, Peers peers) {
         this.state = state;
@@ -54,7 +54,7 @@ final class Placement {
         }
         planner = Optional.of(oldest);
         epoch = 0;
-        refused = false;
+        refusalReported = false;
         lastResponseNanos = state.now;
         nextHeartbeatNanos = state.now;
     }
@@ -106,8 +106,8 @@ final class Placement {
         }
         lastResponseNanos = state.now;
         setPlace(Place.NONE);
-        if (!refused) {
-            refused = true;
+        if (!refusalReported) {
+            refusalReported = true;
             state.emit(new TreeEvent.GroupOutgrewBuilder(state.self, limit));
         }
     }
@@ -118,7 +118,7 @@ final class Placement {
 
     private void onPlannerResponse() {
         lastResponseNanos = state.now;
-        refused = false;
+        refusalReported = false;
     }
 
     private void setPlace(Place next) {

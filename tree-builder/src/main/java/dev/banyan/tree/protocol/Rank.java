@@ -20,11 +20,11 @@ public record Rank(int preference, long age, NodeId node) implements Comparable<
             .thenComparing(Rank::node);
 
     /** Lowers the preference of a member with fan-out 0 below every configurable value; see {@link #of}. */
-    private static final int CHILDLESS_PENALTY = 10_000;
+    private static final int ZERO_FAN_OUT_PENALTY = 10_000;
 
     /** Returns a member's rank. A member with fan-out 0 ranks below the others, unless its preference is positive. */
     public static Rank of(int preference, int fanOut, long age, NodeId node) {
-        return new Rank(fanOut == 0 && preference <= 0 ? preference - CHILDLESS_PENALTY : preference, age, node);
+        return new Rank(fanOut == 0 && preference <= 0 ? preference - ZERO_FAN_OUT_PENALTY : preference, age, node);
     }
 
     @Override

@@ -232,32 +232,34 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
                 applyEnd(via, memberRecord);
             }
         }
-        Deque<NodeId> accepted = new ArrayDeque<>();
-        accepted.add(self);
+        Deque<NodeId> acceptedParents = new ArrayDeque<>();
+        acceptedParents.add(self);
         byReportedParent.keySet().stream()
-                .filter(parent -> isInBranch(via, parent))
-                .forEach(accepted::add);
-        while (!accepted.isEmpty()) {
-            List<C> below = byReportedParent.remove(accepted.poll());
+                .filter(parent -> isInBranchAndNotMissing(via, parent))
+                .forEach(acceptedParents::add);
+        while (!acceptedParents.isEmpty()) {
+            List<C> below = byReportedParent.remove(acceptedParents.poll());
             for (C memberRecord : below == null ? List.<C>of() : below) {
                 // If any record of the report is new, forward all of them, including unchanged ones. The new record of
                 // a member makes each ancestor mark that member's descendants as missing. The ancestor needs the
                 // unchanged records of those descendants to clear the marks.
                 if (applyAttachment(via, memberRecord, isAnyNew)) {
-                    accepted.add(memberRecord.node());
+                    acceptedParents.add(memberRecord.node());
                 }
             }
         }
     }
 
-    private boolean isInBranch(NodeId via, NodeId node) {
+    private boolean isInBranchAndNotMissing(NodeId via, NodeId node) {
         Entry<C> known = entries.get(node);
         return known != null && known.via().equals(via) && !missing.containsKey(node);
     }
 
     private boolean isUnchanged(NodeId via, C memberRecord) {
         Entry<C> known = entries.get(memberRecord.node());
-        return known != null && known.memberRecord().equals(memberRecord) && isInBranch(via, memberRecord.node());
+        return known != null
+                && known.memberRecord().equals(memberRecord)
+                && isInBranchAndNotMissing(via, memberRecord.node());
     }
 
     private void markDescendantsMissingIfMoved(C memberRecord) {

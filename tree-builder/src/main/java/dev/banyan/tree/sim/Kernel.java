@@ -134,7 +134,7 @@ final class Kernel {
         }
         NodeState.Deferred next = state.deferred.poll();
         while (next != null) {
-            handle(state, next.kind(), next.number(), next.subject(), next.message());
+            handleProcessEvent(state, next.kind(), next.number(), next.subject(), next.message());
             next = state.deferred.poll();
         }
         scheduleWake(state);
@@ -191,11 +191,11 @@ final class Kernel {
         if (state.frozen) {
             state.deferred.add(new NodeState.Deferred(kind, number, subject, message));
         } else {
-            handle(state, kind, number, subject, message);
+            handleProcessEvent(state, kind, number, subject, message);
         }
     }
 
-    private void handle(
+    private void handleProcessEvent(
             NodeState state, EventKind kind, long number, @Nullable Object subject, @Nullable Object message) {
         switch (kind) {
             case STARTED -> deliver(state, new SimEvent.Started());

@@ -81,9 +81,9 @@ final class Network {
     }
 
     /** Returns the arrival time of a link message. The caller must keep it from overtaking earlier ones. */
-    long linkArrival(long nowNanos, int from, int to) {
+    long linkArrival(long departureNanos, int from, int to) {
         long oneWay = oneWayNanos(from, to);
-        long arrival = nowNanos + oneWay + jitter();
+        long arrival = departureNanos + oneWay + jitter();
         if (settings.linkLoss() > 0 && random.nextDouble() < settings.linkLoss()) {
             metrics.linkRetransmitted();
             arrival += retransmitNanos + 2 * oneWay;

@@ -215,20 +215,24 @@ public final class SiteInference {
      */
     private Map<NodeId, Site> sites(List<Member> members, Map<NodeId, NodeId> tops) {
         Map<NodeId, Optional<NodeId>> landmarkOfTop = new LinkedHashMap<>();
-        Map<NodeId, List<Member>> clusters = new LinkedHashMap<>();
+        Map<NodeId, List<Member>> membersByLandmark = new LinkedHashMap<>();
         for (Member member : members) {
             landmarkOfTop
                     .computeIfAbsent(tops.getOrDefault(member.id(), member.id()), this::landmarkOf)
-                    .ifPresent(landmark -> clusters.computeIfAbsent(landmark, _ -> new ArrayList<>())
+                    .ifPresent(landmark -> membersByLandmark
+                            .computeIfAbsent(landmark, _ -> new ArrayList<>())
                             .add(member));
         }
         Map<NodeId, Site> sites = new LinkedHashMap<>();
-        if (clusters.values().stream().filter(cluster -> cluster.size() > 1).count() >= 2) {
+        if (membersByLandmark.values().stream()
+                        .filter(siteMembers -> siteMembers.size() > 1)
+                        .count()
+                >= 2) {
             Set<Site> taken = new TreeSet<>();
-            clusters.values().forEach(cluster -> {
-                Site site = chooseSite(cluster, taken);
+            membersByLandmark.values().forEach(siteMembers -> {
+                Site site = chooseSite(siteMembers, taken);
                 taken.add(site);
-                cluster.forEach(member -> sites.put(member.id(), site));
+                siteMembers.forEach(member -> sites.put(member.id(), site));
             });
         }
         return sites;
@@ -238,16 +242,16 @@ public final class SiteInference {
      * Names the site of a set of members. If they already have inferred sites, the most common of those that is not in
      * {@code taken} is kept, so that names survive a change of the root.
      */
-    private static Site chooseSite(List<Member> cluster, Set<Site> taken) {
+    private static Site chooseSite(List<Member> siteMembers, Set<Site> taken) {
         Map<Site, Integer> counts = new TreeMap<>();
-        cluster.stream()
+        siteMembers.stream()
                 .map(Member::siteOrNone)
                 .filter(site -> site.inferred() && !taken.contains(site))
                 .forEach(site -> counts.merge(site, 1, Integer::sum));
         return counts.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
-                .or(() -> cluster.stream()
+                .or(() -> siteMembers.stream()
                         .map(member -> Site.inferredNear(member.id().name()))
                         .filter(site -> !taken.contains(site))
                         .min(Comparator.naturalOrder()))

@@ -172,11 +172,11 @@ public final class MatrixFile {
      */
     private List<Line> rowsByPosition(List<String> names, List<Line> valueLines) {
         List<Line> rows = new ArrayList<>(valueLines);
-        while (rows.size() > names.size() && isBlank(rows.getLast())) {
+        while (rows.size() > names.size() && hasOnlyMissingValues(rows.getLast())) {
             rows.removeLast();
         }
         if (rows.size() > names.size()) {
-            rows.removeIf(this::isBlank);
+            rows.removeIf(this::hasOnlyMissingValues);
         }
         if (rows.size() > names.size()) {
             Line suspectLine = rows.stream()
@@ -196,7 +196,7 @@ public final class MatrixFile {
         return rows;
     }
 
-    private boolean isBlank(Line line) {
+    private boolean hasOnlyMissingValues(Line line) {
         return !line.anyCell(0, cell -> !cellFormat.isMissing(cell));
     }
 

@@ -51,7 +51,7 @@ class ExchangeTest {
         table.recordResponse(id("g"), 20 * MILLI, full);
         ChildHint hint = new ChildHint(CHILD, 60 * MILLI, 2, 0, childSubtree, child, Optional.empty());
         Displacement.Searcher searcher = new Displacement.Searcher(Urgency.MOVE, Long.MAX_VALUE, 5, 0, place);
-        return exchange.swapCostNanos(searcher, table.get(id("g")), full, hint);
+        return exchange.swapCostChangeNanos(searcher, table.get(id("g")), full, hint);
     }
 
     private static Coordinate at(double seconds, double error) {

@@ -135,7 +135,7 @@ final class ClusterChecks {
     }
 
     private static boolean isCheckedElsewhere(Operation operation) {
-        return operation instanceof Asked || (operation instanceof Downloaded download && download.stored());
+        return operation instanceof Asked || (operation instanceof Downloaded download && download.mustBeCached());
     }
 
     /** Checks that operations after the faults succeed on all members. The run starts them only after convergence. */

@@ -74,14 +74,14 @@ final class DeploymentChecks {
         for (Event<RolledBack> rollback : history.succeeded(RolledBack.class)) {
             findings.always(
                     Promise.X1,
-                    rollback.fact().finished(),
+                    rollback.fact().reportedSuccess(),
                     () -> "rollback exited with 0, although its report does not show success",
                     rollback);
             rollback.fact()
                     .current()
                     .forEach((member, id) -> checkCurrent(rollback, name, member, versionNumberOf(id)));
         }
-        for (Event<Rollout> report : history.all(Rollout.class, this::isFinalReport)) {
+        for (Event<Rollout> report : history.all(Rollout.class, this::isFinishedCommandReport)) {
             report.fact()
                     .members()
                     .forEach((member, target) -> findings.always(
@@ -95,7 +95,7 @@ final class DeploymentChecks {
         checkConvergence(name);
     }
 
-    private boolean isFinalReport(Event<Rollout> report) {
+    private boolean isFinishedCommandReport(Event<Rollout> report) {
         return report.fact().ofCommand()
                 && FINISHED_STATES.contains(report.fact().state());
     }

@@ -35,7 +35,7 @@ final class DownloadChecks {
                         () -> "a download on " + event.node() + " failed, but left " + download.output(),
                         event);
             }
-            if (download.stored() && !mayHaveLostCacheToFault(event)) {
+            if (download.mustBeCached() && !mayHaveLostCacheToFault(event)) {
                 findings.always(
                         Promise.G2,
                         download.result().succeeded(),

@@ -86,10 +86,10 @@ final class StateChecks {
                     .forEach((member, answer) -> findings.always(
                             Promise.Q1,
                             answer.equals(member + " " + asked.question())
-                                    && !asked.others().contains(member),
+                                    && !asked.withoutAnswer().contains(member),
                             () -> "the response of " + member + " to " + asked.question() + " is wrong",
                             query));
-            int membersInResult = asked.answers().size() + asked.others().size();
+            int membersInResult = asked.answers().size() + asked.withoutAnswer().size();
             if (asked.result().succeeded()) {
                 findings.always(
                         Promise.Q1,

@@ -86,13 +86,14 @@ final class VersionChecks {
 
     private void checkIntegrity() {
         Set<String> corrupted = history.all(Incident.Corrupted.class).stream()
-                .map(event -> event.node() + event.fact().file())
+                .map(event -> event.node() + event.fact().fileIdentity())
                 .collect(Collectors.toSet());
         for (Event<Held> event : history.all(Held.class)) {
             Copy copy = event.fact().copy();
             findings.always(
                     event.fact() instanceof Pulled ? Promise.I1 : Promise.F1,
-                    copy.defects().stream().allMatch(defect -> corrupted.contains(event.node() + defect.file())),
+                    copy.defects().stream()
+                            .allMatch(defect -> corrupted.contains(event.node() + defect.fileIdentity())),
                     () -> event.node() + " has a damaged copy of "
                             + event.fact().name() + ": " + copy,
                     event);

@@ -21,7 +21,7 @@ final class WaveChecks {
     private final History history;
     private final Findings findings;
     private final Outages outages;
-    private final Map<Integer, Event<Deployed>> deployments = new HashMap<>();
+    private final Map<Integer, Event<Deployed>> deploysByVersion = new HashMap<>();
 
     /** The members that have switched to each version. The next map holds those that have passed its health gate. */
     private final Map<Integer, Set<String>> switchedByVersion = new HashMap<>();
@@ -38,7 +38,7 @@ final class WaveChecks {
         this.findings = findings;
         outages = new Outages(history);
         history.all(Deployed.class)
-                .forEach(deploy -> deployments.put(deploy.fact().version(), deploy));
+                .forEach(deploy -> deploysByVersion.put(deploy.fact().version(), deploy));
     }
 
     void run() {
@@ -56,7 +56,7 @@ final class WaveChecks {
         members(passedByVersion, version).add(event.node());
         inService.add(event.node());
         switchesInProgress.remove(event.node());
-        Event<Deployed> deploy = deployments.get(version);
+        Event<Deployed> deploy = deploysByVersion.get(version);
         if (deploy != null) {
             findings.always(
                     Promise.D4,
@@ -72,7 +72,7 @@ final class WaveChecks {
      * one member has. No fault excuses a violation.
      */
     private void checkCanariesFirst(Event<?> event, Switched step) {
-        Event<Deployed> deploy = deployments.get(step.version());
+        Event<Deployed> deploy = deploysByVersion.get(step.version());
         Set<String> members = members(switchedByVersion, step.version());
         if (deploy != null && members.add(event.node())) {
             Operation.Waves waves = deploy.fact().waves();
@@ -121,7 +121,7 @@ final class WaveChecks {
         if (command.fact() instanceof Deployed deploy && deploy.version() == step.version()) {
             return deploy.waves().batch();
         }
-        return deployments.values().stream()
+        return deploysByVersion.values().stream()
                 .filter(deploy ->
                         deploy.start() <= command.start() && deploy.fact().version() >= step.version())
                 .mapToInt(deploy -> deploy.fact().waves().batch())

@@ -226,9 +226,9 @@ public final class Cluster {
         }
     }
 
-    private Reply createJoinToken(List<Node> machines, boolean core) {
+    private Reply createJoinToken(List<Node> joiningNodes, boolean core) {
         List<String> words = new ArrayList<>(List.of("token", "create", "--quiet"));
-        machines.forEach(node -> words.addAll(List.of("--name", node.name())));
+        joiningNodes.forEach(node -> words.addAll(List.of("--name", node.name())));
         if (core) {
             words.add("--core");
         }
@@ -242,7 +242,7 @@ public final class Cluster {
             allLabels.add("site=site-" + siteOf(hosts().indexOf(host)));
         }
         allLabels.addAll(labels);
-        return node.run(
+        return node.runCommandLine(
                 node.launcher().enrolCommand(command, host.address() + ":" + host.linkPort(), allLabels),
                 SETUP_TIMEOUT);
     }

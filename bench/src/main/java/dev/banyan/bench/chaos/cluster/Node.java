@@ -122,10 +122,10 @@ public final class Node {
 
     /** Runs a command that talks to this node. The command is killed after the timeout. */
     public Reply command(Duration timeout, String... arguments) {
-        return run(launcher().command(List.of(arguments)), timeout);
+        return runCommandLine(launcher().command(List.of(arguments)), timeout);
     }
 
-    Reply run(List<String> command, Duration timeout) {
+    Reply runCommandLine(List<String> command, Duration timeout) {
         return commands.run(command, timeout);
     }
 

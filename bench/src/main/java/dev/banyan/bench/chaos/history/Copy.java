@@ -16,10 +16,10 @@ public record Copy(int version, List<Defect> defects) {
     /**
      * A file that is missing, unexpected or different.
      *
-     * @param file identifies the defective file by its inode and content; empty for defects such as a missing file. It
-     *     equals an {@link Incident.Corrupted#file} if an injected fault caused the defect
+     * @param fileIdentity identifies the defective file by its inode and content; empty for defects such as a missing file. It
+     *     equals an {@link Incident.Corrupted#fileIdentity} if an injected fault caused the defect
      */
-    public record Defect(String description, String file) {}
+    public record Defect(String description, String fileIdentity) {}
 
     public Copy {
         defects = List.copyOf(defects);

@@ -44,9 +44,9 @@ public sealed interface Incident extends Fact {
     /**
      * A file that the chaos run has damaged on purpose.
      *
-     * @param file identifies the file by its inode and damaged content, so that it is recognized after a rename
+     * @param fileIdentity identifies the file by its inode and damaged content, so that it is recognized after a rename
      */
-    record Corrupted(String path, String file) implements Incident {
+    record Corrupted(String path, String fileIdentity) implements Incident {
         @Override
         public String text() {
             return "corrupted " + path;

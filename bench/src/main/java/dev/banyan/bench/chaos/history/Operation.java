@@ -112,10 +112,11 @@ public sealed interface Operation extends Fact {
     /**
      * {@code banyan rollback}.
      *
-     * @param finished whether the command's report shows success
+     * @param reportedSuccess whether the command's report shows success
      * @param current the version ID of each member whose state in the command's report is CURRENT
      */
-    record RolledBack(String name, Result result, boolean finished, Map<String, String> current) implements Operation {
+    record RolledBack(String name, Result result, boolean reportedSuccess, Map<String, String> current)
+            implements Operation {
         @Override
         public Feature feature() {
             return Feature.ROLLBACK;
@@ -132,9 +133,10 @@ public sealed interface Operation extends Fact {
      *
      * @param version the only correct version
      * @param output the content of the client's output after the operation
-     * @param stored whether the node must already have the content in its cache
+     * @param mustBeCached whether the node must already have the content in its cache
      */
-    record Downloaded(String request, int version, boolean stored, Result result, Copy output) implements Operation {
+    record Downloaded(String request, int version, boolean mustBeCached, Result result, Copy output)
+            implements Operation {
         @Override
         public Feature feature() {
             return Feature.DOWNLOAD;
@@ -201,10 +203,10 @@ public sealed interface Operation extends Fact {
     /**
      * A query, to which each member responds with its name and the question.
      *
-     * @param others the members that the result lists as not having responded
+     * @param withoutAnswer the members that the result lists as not having responded
      * @param members the smallest of the node's member counts before, during and after the query; 0 if any is unknown
      */
-    record Asked(String question, Result result, Map<String, String> answers, Set<String> others, int members)
+    record Asked(String question, Result result, Map<String, String> answers, Set<String> withoutAnswer, int members)
             implements Operation {
         @Override
         public Feature feature() {
@@ -214,7 +216,7 @@ public sealed interface Operation extends Fact {
         @Override
         public String text() {
             return "ask " + question + ": " + result + "; responses " + new TreeMap<>(answers) + ", none from "
-                    + new TreeSet<>(others);
+                    + new TreeSet<>(withoutAnswer);
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 final class Administrator extends Workload {
     /** How long a guest runs before its revocation, and again after it. */
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(10);
+
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
     private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);
 
@@ -42,7 +43,7 @@ final class Administrator extends Workload {
         long start = context.now();
         Reply joined = cluster.join(guest);
         context.record(start, guest, new Operation.Joined(joined.result()));
-        Period faultPeriod = context.faultPhase();
+        Period faultPeriod = context.faultPeriod();
         if (joined.result().succeeded()) {
             guest.start();
             faultPeriod.sleepUnlessEnded(OBSERVATION_TIME);

@@ -55,8 +55,8 @@ final class Deployer extends Workload {
             rollBack(deployer.get());
         } else {
             // After the faults, the run waits for a rollback, which needs two working versions with the same selector.
-            selector += context.faultPhase().ended() || context.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
-            if (context.faultPhase().ended()) {
+            selector += context.faultPeriod().ended() || context.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
+            if (context.faultPeriod().ended()) {
                 prepareNextVersion(false);
             }
             deploy(

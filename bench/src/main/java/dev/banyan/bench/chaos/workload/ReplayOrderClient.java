@@ -76,9 +76,9 @@ final class ReplayOrderClient extends Workload {
 
     /** Replays all messages on a node, unless the faults have ended. Thread-safe. */
     void replaySlowly(Node node) {
-        if (!context.faultPhase().ended()) {
+        if (!context.faultPeriod().ended()) {
             subscriptions.replay(
-                    node, Published.LEDGER_PATTERN, () -> context.faultPhase().sleepUnlessEnded(CONSUMER_PAUSE));
+                    node, Published.LEDGER_PATTERN, () -> context.faultPeriod().sleepUnlessEnded(CONSUMER_PAUSE));
         }
     }
 

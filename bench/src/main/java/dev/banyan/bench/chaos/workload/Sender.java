@@ -131,7 +131,7 @@ abstract class Sender extends Workload {
         void sendFrom(Node source) throws IOException {
             // After the faults, steps continue only until a send and a patch have succeeded. Once a send has
             // succeeded, always choose the large file, because its new versions go out as patches.
-            switch (context.faultPhase().ended() && context.recorder().hasSucceeded(Feature.SEND) ? 0 : version % 4) {
+            switch (context.faultPeriod().ended() && context.recorder().hasSucceeded(Feature.SEND) ? 0 : version % 4) {
                 case 0 -> send(source, LARGE);
                 case 1 -> send(source, DIRECTORY);
                 case 2 -> send(source, SMALL);

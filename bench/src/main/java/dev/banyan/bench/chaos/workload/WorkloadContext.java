@@ -17,10 +17,10 @@ import java.util.stream.StreamSupport;
 /**
  * The context of one workload, with helpers for running commands, recording events and making random choices.
  *
- * @param faultPhase the phase in which faults are injected
+ * @param faultPeriod the phase in which faults are injected
  * @param random not shared with other workloads
  */
-record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, Period faultPhase, Random random) {
+record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, Period faultPeriod, Random random) {
     /** The timeout of a command until the faults end. It models an operator who gives up. */
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(45);
 
@@ -46,7 +46,7 @@ record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, 
     }
 
     Reply runCommand(Node node, String... arguments) {
-        return node.command(faultPhase.ended() ? COMMAND_TIMEOUT_AFTER_FAULTS : COMMAND_TIMEOUT, arguments);
+        return node.command(faultPeriod.ended() ? COMMAND_TIMEOUT_AFTER_FAULTS : COMMAND_TIMEOUT, arguments);
     }
 
     /** Returns a random running node. The node may be paused or cut off, which a client cannot know. */

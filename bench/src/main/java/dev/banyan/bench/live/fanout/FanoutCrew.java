@@ -31,7 +31,7 @@ final class FanoutCrew implements AutoCloseable {
      * The heap is large because some contestants retain the messages that a slow subscriber has not confirmed.
      * With a smaller young generation, the latencies would reflect only how often the subscribers collect garbage.
      */
-    private static final Jvm TUNED = Jvm.tuned("-Xms192m", "-Xmn128m", "-Xmx768m");
+    private static final Jvm TUNED_JVM = Jvm.tuned("-Xms192m", "-Xmn128m", "-Xmx768m");
 
     private final Contestant contestant;
     private final FanoutOptions options;
@@ -40,7 +40,7 @@ final class FanoutCrew implements AutoCloseable {
     private final int port = Loopback.freePort();
     private final List<Worker<PeerHost>> workers = new ArrayList<>();
     private final long startedNanos = System.nanoTime();
-    private boolean open;
+    private boolean peersOpen;
     /** Whether the peers busy-poll. They are then closed after each turn, to free the CPUs for other contestants. */
     private boolean busyWhenIdle;
 
@@ -52,7 +52,7 @@ final class FanoutCrew implements AutoCloseable {
         this.hosts = hosts;
         this.contestant = contestant;
         this.options = options;
-        Jvm jvm = options.tuned() ? TUNED : Jvm.plain();
+        Jvm jvm = options.tuned() ? TUNED_JVM : Jvm.plain();
         for (int i = 0; i <= options.subscribers(); i++) {
             workers.add(harness.startWorker(contestant.label() + "-" + i, jvm.on(hosts.runner(i)), PeerHost::new));
         }
@@ -68,13 +68,13 @@ final class FanoutCrew implements AutoCloseable {
 
     /** Runs one turn (a warm-up and one measurement), or throws a {@link BenchException}. */
     FanoutTurn turn() {
-        if (!open) {
+        if (!peersOpen) {
             open();
         }
         FanoutTurn turn = measure();
         if (busyWhenIdle) {
             Worker.runAll(workers, host -> host.peer().close());
-            open = false;
+            peersOpen = false;
         }
         return turn;
     }
@@ -95,7 +95,7 @@ final class FanoutCrew implements AutoCloseable {
                 opening.stream().map(each -> awaitOpened(each).contact()).toList();
         Worker.runAll(workers, host -> host.peer().connect(contacts));
         nextNumber = 0;
-        open = true;
+        peersOpen = true;
     }
 
     private CompletableFuture<Reading<PeerHost.Opened>> open(

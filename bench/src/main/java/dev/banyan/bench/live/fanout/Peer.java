@@ -52,18 +52,18 @@ public interface Peer extends AutoCloseable {
     /**
      * Starts the member.
      *
-     * @param publisherDetails the contact details that the publisher's {@code open} returned; a {@code MissingNode} if
+     * @param publisherContact the contact details that the publisher's {@code open} returned; a {@code MissingNode} if
      *     this member is the publisher, or if the system's members are opened concurrently
      * @return the contact details that the other members need
      */
-    JsonNode open(Setup setup, JsonNode publisherDetails, Receiver receiver) throws Exception;
+    JsonNode open(Setup setup, JsonNode publisherContact, Receiver receiver) throws Exception;
 
     /**
      * Connects the member once all members are open. When all calls have returned, new messages reach every subscriber.
      *
-     * @param contactDetails the results of {@link #open}, by index
+     * @param contacts the results of {@link #open}, by index
      */
-    void connect(List<JsonNode> contactDetails) throws Exception;
+    void connect(List<JsonNode> contacts) throws Exception;
 
     /** Publishes the whole buffer, which the caller reuses once this returns. Blocks under back-pressure. */
     void publish(ByteBuffer message) throws Exception;

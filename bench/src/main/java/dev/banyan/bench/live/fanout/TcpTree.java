@@ -32,7 +32,7 @@ public final class TcpTree implements Peer {
     private @Nullable Receiver receiver;
 
     @Override
-    public JsonNode open(Setup setup, JsonNode publisherDetails, Receiver receiver) throws IOException {
+    public JsonNode open(Setup setup, JsonNode publisherContact, Receiver receiver) throws IOException {
         this.setup = setup;
         this.receiver = receiver;
         batch = ByteBuffer.allocateDirect(Math.max(BATCH_BYTES, LENGTH_BYTES + setup.sizeBytes()));
@@ -41,18 +41,18 @@ public final class TcpTree implements Peer {
     }
 
     @Override
-    public void connect(List<JsonNode> contactDetails) throws IOException {
+    public void connect(List<JsonNode> contacts) throws IOException {
         Setup ownSetup = Objects.requireNonNull(setup);
         ServerSocketChannel listening = Objects.requireNonNull(server);
         if (!ownSetup.publishes()) {
-            JsonNode parentDetails = contactDetails.get((ownSetup.index() - 1) / ownSetup.fanOut());
+            JsonNode parentContact = contacts.get((ownSetup.index() - 1) / ownSetup.fanOut());
             parent = SocketChannel.open(new InetSocketAddress(
-                            parentDetails.path("host").asText(),
-                            parentDetails.path("port").asInt()))
+                            parentContact.path("host").asText(),
+                            parentContact.path("port").asInt()))
                     .setOption(StandardSocketOptions.TCP_NODELAY, true);
         }
         int firstChild = ownSetup.index() * ownSetup.fanOut() + 1;
-        for (int child = firstChild; child < firstChild + ownSetup.fanOut() && child < contactDetails.size(); child++) {
+        for (int child = firstChild; child < firstChild + ownSetup.fanOut() && child < contacts.size(); child++) {
             children.add(listening.accept());
         }
         if (parent != null) {

@@ -27,19 +27,22 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
             Endpoints withAuthReuse = startMirror("reusing", direct, "60s");
             Endpoints servedByGroup = startMirror("third", direct, "60s");
             rounds.run("image", round -> {
-                String first = push(port, 2 * round);
-                String second = push(port, 2 * round + 1);
-                double near = timePull(direct.near(), first);
-                double far = timePull(direct.far(), first);
+                String firstImage = push(port, 2 * round);
+                String secondImage = push(port, 2 * round + 1);
+                double near = timePull(direct.near(), firstImage);
+                double far = timePull(direct.far(), firstImage);
                 rounds.recordUnlessWarmUp(
-                        "image, cold (s)", timePull(withoutAuthReuse.near(), first), "direct pull", near);
+                        "image, cold (s)", timePull(withoutAuthReuse.near(), firstImage), "direct pull", near);
                 rounds.recordUnlessWarmUp(
                         "image in the group, 50 ms, reuse (s)",
-                        timePull(servedByGroup.far(), first),
+                        timePull(servedByGroup.far(), firstImage),
                         "direct pull",
                         far);
                 rounds.recordUnlessWarmUp(
-                        "image, cold, 50 ms, reuse (s)", timePull(withAuthReuse.far(), second), "direct pull", far);
+                        "image, cold, 50 ms, reuse (s)",
+                        timePull(withAuthReuse.far(), secondImage),
+                        "direct pull",
+                        far);
             });
         }
     }

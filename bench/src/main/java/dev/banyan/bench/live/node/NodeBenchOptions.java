@@ -70,7 +70,7 @@ public record NodeBenchOptions(
     private static final double START_SECONDS = 5;
 
     /** The estimated time of the {@code jcmd} commands that inspect one JVM. */
-    private static final double MEMORY_SECONDS = 2;
+    private static final double JCMD_SECONDS = 2;
 
     /** The estimated time of one run of {@code banyan status}. */
     private static final double COMMAND_SECONDS = 1.5;
@@ -91,8 +91,8 @@ public record NodeBenchOptions(
 
     @Override
     public Duration expectedTime() {
-        double secondsPerSystem = nodes * (START_SECONDS + MEMORY_SECONDS)
-                + settling.plus(idleTime).toMillis() / 1e3;
+        double secondsPerSystem =
+                nodes * (START_SECONDS + JCMD_SECONDS) + settling.plus(idleTime).toMillis() / 1e3;
         double requestSeconds = contestants().contains(Contestant.BANYAN) ? commands * COMMAND_SECONDS : 0;
         double seedStartSeconds = contestants().contains(Contestant.EDGE) ? START_SECONDS : 0;
         return BenchOptions.ofSeconds(contestants().size() * secondsPerSystem + requestSeconds + seedStartSeconds);

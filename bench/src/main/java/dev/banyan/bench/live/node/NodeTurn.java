@@ -61,7 +61,7 @@ final class NodeTurn implements AutoCloseable {
     private final List<Member> members = new ArrayList<>();
 
     /** All standalone nodes. When edge nodes are measured, the first is their core seed, which is not measured. */
-    private final List<StandaloneNode> nodes = new ArrayList<>();
+    private final List<StandaloneNode> standaloneNodes = new ArrayList<>();
 
     /** @param progress receives a description of each step */
     NodeTurn(Contestant contestant, NodeBenchOptions options, Installation installation, Consumer<String> progress) {
@@ -75,44 +75,45 @@ final class NodeTurn implements AutoCloseable {
     NodeCosts measure() {
         if (contestant == Contestant.EDGE) {
             progress.accept("starting the core node");
-            startNode("core", Map.of());
+            startStandaloneNode("core", Map.of());
         }
         for (int i = 1; i <= options.nodes(); i++) {
             progress.accept("starting node " + i + " of " + options.nodes());
-            members.add(start("node-" + i));
+            members.add(startMember("node-" + i));
         }
         progress.accept("idle");
         List<IdleWindow> idle = measureIdle();
         members.forEach(member -> member.process().requireAlive());
-        nodes.forEach(node -> node.process().requireAlive());
+        standaloneNodes.forEach(node -> node.process().requireAlive());
         progress.accept("measuring memory");
         return collectCosts(idle);
     }
 
-    private Member start(String name) {
+    private Member startMember(String name) {
         List<String> seeds = members.stream().limit(1).map(Member::address).toList();
         if (contestant == Contestant.EDGE) {
-            return startNode(
+            return startStandaloneNode(
                     name,
-                    NodeHandle.edgeSettings(nodes.getFirst()
+                    NodeHandle.edgeSettings(standaloneNodes
+                            .getFirst()
                             .admin()
                             .getJson("/v1/status")
                             .path("dataAddress")
                             .asText()));
         }
         if (contestant.mainClass().isEmpty()) {
-            return startNode(name, Map.of("banyan.seed-nodes", seeds));
+            return startStandaloneNode(name, Map.of("banyan.seed-nodes", seeds));
         }
         ChildProcess process = harness.start(name, Shell.words(Installation.java(contestant.mainClass()), name, seeds));
         return Member.await(process, () -> LibraryMember.address(harness.log(name)));
     }
 
-    private Member startNode(String name, Map<String, Object> roleSettings) {
+    private Member startStandaloneNode(String name, Map<String, Object> roleSettings) {
         Map<String, Object> settings = new TreeMap<>(roleSettings);
         settings.put("banyan.admin.port", 0);
         StandaloneNode node = harness.startNode(
                 new NodeLauncher(name, installation, List.of(), harness.logs().resolve(name)).configure(settings));
-        nodes.add(node);
+        standaloneNodes.add(node);
         return Member.await(node.process(), node::controlAddress);
     }
 
@@ -174,7 +175,7 @@ final class NodeTurn implements AutoCloseable {
     Map<String, List<String>> statusCommands() throws IOException {
         Map<String, List<String>> commands = new LinkedHashMap<>();
         if (contestant == Contestant.BANYAN) {
-            StandaloneNode node = nodes.getLast();
+            StandaloneNode node = standaloneNodes.getLast();
             progress.accept("measuring status requests");
             commands.put("banyan status", node.launcher().command("status"));
             commands.put("curl", Shell.words(node.admin().curlCommand("/v1/status"), "--fail"));

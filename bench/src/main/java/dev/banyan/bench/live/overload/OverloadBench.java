@@ -22,7 +22,7 @@ public final class OverloadBench {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
     private static final int SUBSCRIBER_JVMS = 2;
     private static final long SLOW_LISTENER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long MEGABYTE = 1L << 20;
+    private static final long MEBIBYTE = 1L << 20;
 
     private final OverloadOptions options;
     private final Watcher watcher;
@@ -132,7 +132,7 @@ public final class OverloadBench {
                 max(OverloadReport.Phase::heapBytesMax),
                 max(OverloadReport.Phase::keptBytesMax),
                 max(OverloadReport.Phase::directBytesMax),
-                options.heapMegabytes() * MEGABYTE,
+                options.heapMegabytes() * MEBIBYTE,
                 options.children(),
                 options.sizeBytes(),
                 options.policy().name().toLowerCase(Locale.ROOT),

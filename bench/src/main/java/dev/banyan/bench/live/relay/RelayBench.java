@@ -24,7 +24,7 @@ public final class RelayBench {
     /** The longest wait for JIT compilation before each later cell. */
     private static final Duration LATER_JIT_WAIT_MAX = Duration.ofSeconds(14);
     /** How long messages are sent before each measurement starts, so that the buffers fill and the rate settles. */
-    private static final Duration WARM_UP = Duration.ofMillis(700);
+    private static final Duration SETTLE_TIME = Duration.ofMillis(700);
 
     private final RelayOptions options;
     private final Watcher watcher;
@@ -88,7 +88,7 @@ public final class RelayBench {
     }
 
     private RelayTurn measureTurn(Chain chain) {
-        Pause.of(WARM_UP);
+        Pause.of(SETTLE_TIME);
         List<Reading<Long>> leavesBegin = chain.readLeaves();
         Reading<?> relayBegin = chain.relay().reading();
         Pause.of(options.measurementTime());

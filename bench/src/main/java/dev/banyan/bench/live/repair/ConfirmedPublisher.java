@@ -63,7 +63,7 @@ final class ConfirmedPublisher {
             MessageLayout.write(messageBuffer, 0, nextNumber, due);
             if (nextNumber % receiptEvery != 0) {
                 publisherWithoutReceipts.publish(message);
-            } else if (!publishConfirmed(message, nextNumber)) {
+            } else if (!publishWithReceipt(message, nextNumber)) {
                 return;
             }
             nextNumber++;
@@ -72,7 +72,7 @@ final class ConfirmedPublisher {
 
     /** Retries while the buffer is full. Returns false if the publisher is stopped before the message is accepted. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-    private boolean publishConfirmed(byte[] message, long number) {
+    private boolean publishWithReceipt(byte[] message, long number) {
         CompletableFuture<Receipt> receiptFuture = publisher.publish(message).toCompletableFuture();
         while (receiptFuture.isCompletedExceptionally()) {
             if (stopped) {

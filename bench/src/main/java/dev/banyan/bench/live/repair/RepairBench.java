@@ -29,7 +29,7 @@ public final class RepairBench {
     /** The limit of the first warm-up. With eight nodes on two CPUs, JIT compilation settles after 140 s. */
     private static final Duration FIRST_WARM_UP_MAX = Duration.ofSeconds(150);
     /** Later runs need less warm-up, because at most one process is new. */
-    private static final Duration WARM_UP_MAX = Duration.ofSeconds(20);
+    private static final Duration LATER_WARM_UP_MAX = Duration.ofSeconds(20);
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
 
@@ -38,7 +38,7 @@ public final class RepairBench {
     /** The wait for the first counted message, which is published about one second after the subscribers have caught up. */
     private static final Duration RUN_START_DELAY = Duration.ofMillis(1500);
 
-    private static final Duration PAUSE_BEFORE_FAULT = Duration.ofMillis(200);
+    private static final Duration DELAY_BEFORE_FAULT = Duration.ofMillis(200);
     private static final Duration TREE_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     /**
@@ -51,7 +51,8 @@ public final class RepairBench {
     private static final int MESSAGES_PER_RECEIPT = 20;
 
     /** The longest subscriber pause attributed to CPU contention; see {@link Arrivals#countFalseReceipts}. */
-    private static final long PAUSE_MAX_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long SUBSCRIBER_PAUSE_MAX_NANOS =
+            Duration.ofMillis(100).toNanos();
 
     /** The results of {@link Arrivals#countFalseReceipts} and {@link Arrivals#maxReceiptLeadMillis}. */
     private record ReceiptCheck(long falseReceipts, double leadMillis) {}
@@ -86,7 +87,7 @@ public final class RepairBench {
         List<RepairReport.Run> runs = new ArrayList<>();
         try (Harness harness = new Harness()) {
             progress(0, "starting " + options.nodes() + " nodes");
-            Worker<RepairNode> publisher = start(harness, "publisher", Map.of("banyan.tree.root-preference", 1));
+            Worker<RepairNode> publisher = startNode(harness, "publisher", Map.of("banyan.tree.root-preference", 1));
             publisher.run(host -> host.node.join());
             Map<String, Object> roleSettings = usesEdgeNodes
                     ? NodeHandle.edgeSettings(
@@ -99,7 +100,7 @@ public final class RepairBench {
                 startMissingSubscribers(harness, roleSettings);
                 awaitTree(publisher);
                 progress(runs.size(), options.fault().label());
-                runs.add(run(publisher, runs.isEmpty() ? FIRST_WARM_UP_MAX : WARM_UP_MAX));
+                runs.add(run(publisher, runs.isEmpty() ? FIRST_WARM_UP_MAX : LATER_WARM_UP_MAX));
             }
         }
         return RepairReport.of(options, runs);
@@ -112,7 +113,7 @@ public final class RepairBench {
                 (usesEdgeNodes ? "edge nodes: " : "") + what);
     }
 
-    private Worker<RepairNode> start(Harness harness, String name, Map<String, Object> roleSettings) {
+    private Worker<RepairNode> startNode(Harness harness, String name, Map<String, Object> roleSettings) {
         Map<String, Object> settings = new TreeMap<>(roleSettings);
         settings.put("banyan.tree.fan-out", options.fanOut());
         Worker<RepairNode> worker = harness.startWorker(name, JVM, () -> new RepairNode(name, settings));
@@ -123,7 +124,7 @@ public final class RepairBench {
     private void startMissingSubscribers(Harness harness, Map<String, Object> roleSettings) {
         List<Worker<RepairNode>> added = new ArrayList<>();
         while (subscribers.size() + added.size() < options.nodes() - 1) {
-            added.add(start(harness, "node-" + ++startedCount, roleSettings));
+            added.add(startNode(harness, "node-" + ++startedCount, roleSettings));
         }
         Worker.runAll(added, host -> host.node.join());
         Worker.runAll(added, RepairNode::subscribe);
@@ -185,7 +186,7 @@ public final class RepairBench {
             subscribers.remove(victimWorker);
         }
         Worker.runAll(subscribers, host -> host.arrivals.startStallTimer(System.nanoTime()));
-        Pause.of(PAUSE_BEFORE_FAULT);
+        Pause.of(DELAY_BEFORE_FAULT);
         Instant faultTime = Instant.ofEpochMilli(System.currentTimeMillis());
         long faultNanos = System.nanoTime();
         inject(victimWorker);
@@ -240,7 +241,7 @@ public final class RepairBench {
                         receipt -> !receipt.departed().contains(subscriber.name()))
                 .toList();
         return subscriber.call(host -> new ReceiptCheck(
-                host.arrivals.countFalseReceipts(applicable, PAUSE_MAX_NANOS),
+                host.arrivals.countFalseReceipts(applicable, SUBSCRIBER_PAUSE_MAX_NANOS),
                 host.arrivals.maxReceiptLeadMillis(applicable)));
     }
 

@@ -126,11 +126,11 @@ public final class HtmlReport {
     /** Plots a metric by group size, for Banyan's tree and for the forwarding of each paper. Omits null values. */
     private Plot versusMembers(
             String title,
-            String unit,
+            String yLabel,
             Function<SimulationMetrics, @Nullable Number> ofTree,
             Function<PathMetrics, @Nullable Number> ofNice,
             Function<MeshMetrics, @Nullable Number> ofNarada) {
-        Plot plot = new Plot(title, MEMBERS_AXIS, new Axis(unit, false));
+        Plot plot = new Plot(title, MEMBERS_AXIS, new Axis(yLabel, false));
         for (String protocol : protocols()) {
             plot.curve(TREE_PREFIX + protocol, points(protocol, ofTree));
         }

@@ -21,8 +21,8 @@ import java.util.Optional;
  */
 public record RemoteSettings(
         String host, int port, List<String> addresses, Optional<CertificateFiles> supplied, long uploadBytesMax) {
-    private static final long UPLOAD_BYTES_DEFAULT = 16L << 30;
-    private static final long UPLOAD_BYTES_MAX = 256L << 30;
+    private static final long UPLOAD_LIMIT_BYTES_DEFAULT = 16L << 30;
+    private static final long UPLOAD_LIMIT_BYTES_MAX = 256L << 30;
     private static final int ADDRESSES_MAX = 8;
 
     /** The PEM files of a certificate that the operator supplies. Both paths may name the same file. */
@@ -56,7 +56,7 @@ public record RemoteSettings(
                                 .map(address -> parseAddress(remote, address, port))
                                 .toList(),
                 supplied(remote),
-                remote.bytesBetween(1, UPLOAD_BYTES_MAX, "upload-limit", UPLOAD_BYTES_DEFAULT)));
+                remote.bytesBetween(1, UPLOAD_LIMIT_BYTES_MAX, "upload-limit", UPLOAD_LIMIT_BYTES_DEFAULT)));
     }
 
     /** Throws a {@code ConfigException} if the node has no certificate, or if the supplied one is unusable. */

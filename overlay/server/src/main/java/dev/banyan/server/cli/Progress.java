@@ -6,13 +6,13 @@ import java.time.Duration;
 @FunctionalInterface
 public interface Progress extends AutoCloseable {
     /** Reports the completed amount, which must not decrease. */
-    void advanceTo(long bytes);
+    void advanceTo(long amount);
 
     /** States how long the task had run before this display began. The displayed rate includes that time. */
     default void setPriorElapsed(Duration elapsed) {}
 
     /** Corrects the total. */
-    default void setTotal(long bytes) {}
+    default void setTotal(long amount) {}
 
     /** Replaces the short text next to the progress. */
     default void setRemark(String text) {}

@@ -48,8 +48,8 @@ final class ProgressLine implements Progress {
     }
 
     @Override
-    public void advanceTo(long bytes) {
-        bar.stepTo(bytes);
+    public void advanceTo(long amount) {
+        bar.stepTo(amount);
     }
 
     @Override
@@ -58,8 +58,8 @@ final class ProgressLine implements Progress {
     }
 
     @Override
-    public void setTotal(long bytes) {
-        bar.maxHint(bytes);
+    public void setTotal(long amount) {
+        bar.maxHint(amount);
     }
 
     @Override

@@ -50,11 +50,11 @@ final class HealthProbe {
         // Read the membership first, so that if it shows the node as admitted, the other facts are no older.
         return node.cluster()
                 .thenCompose(cluster -> group.tree().thenCombine(node.hasClusterResponded(), (tree, hasResponded) -> {
-                    List<String> memberNames = group.lifecycle().session().knownMembers().stream()
+                    List<String> coreNodes = group.lifecycle().session().knownMembers().stream()
                             .map(NodeId::name)
                             .toList();
                     return readiness.evaluate(
-                            System.nanoTime(), new Readiness.Facts(cluster, tree, memberNames, hasResponded));
+                            System.nanoTime(), new Readiness.Facts(cluster, tree, coreNodes, hasResponded));
                 }));
     }
 }

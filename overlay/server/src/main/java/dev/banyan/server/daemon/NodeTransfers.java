@@ -199,7 +199,7 @@ final class NodeTransfers implements TransferBackend {
             URI uri, FetchOptions options, SendOptions sendOptions, int recipientCount) {
         return (recipientCount == 0
                         ? CompletableFuture.completedFuture(sendOptions)
-                        : toRandomMembers(sendOptions, recipientCount))
+                        : withRandomRecipients(sendOptions, recipientCount))
                 .thenCompose(chosen -> group.preload(uri, options, chosen))
                 .thenApply(transfer -> {
                     String name = group.history()
@@ -210,7 +210,7 @@ final class NodeTransfers implements TransferBackend {
                 });
     }
 
-    private CompletionStage<SendOptions> toRandomMembers(SendOptions sendOptions, int recipientCount) {
+    private CompletionStage<SendOptions> withRandomRecipients(SendOptions sendOptions, int recipientCount) {
         return group.survey().thenApply(survey -> {
             // A member that is too busy to respond can still receive content.
             List<String> others = new ArrayList<>(survey.silent());

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 final class RemotePort {
     private static final Logger LOG = LoggerFactory.getLogger(RemotePort.class);
     private static final Duration BIND_RETRY_DELAY = Duration.ofSeconds(1);
-    private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration CERTIFICATE_RELOAD_INTERVAL = Duration.ofSeconds(5);
 
     private final AdminSettings adminSettings;
     private final NodeAdmin backend;
@@ -129,8 +129,8 @@ final class RemotePort {
         hasServed = true;
         system.scheduler()
                 .scheduleWithFixedDelay(
-                        RELOAD_INTERVAL,
-                        RELOAD_INTERVAL,
+                        CERTIFICATE_RELOAD_INTERVAL,
+                        CERTIFICATE_RELOAD_INTERVAL,
                         this::reloadOrWarn,
                         system.dispatchers().lookup(DispatcherSelector.blocking()));
     }

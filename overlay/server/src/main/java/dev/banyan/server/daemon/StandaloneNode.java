@@ -117,7 +117,7 @@ public final class StandaloneNode implements AutoCloseable {
     public static StandaloneNode start(OverlaySettings configured, NodeProcess process) {
         ServerSettings server = ServerSettings.from(configured);
         NodeConfig.refuseUnknownKeys(configured.config());
-        IssuerService.renewExpired(configured.config(), server.issuer());
+        IssuerService.renewIfExpiring(configured.config(), server.issuer());
         OverlaySettings settings = new OverlaySettings(Enrolment.prepare(configured.config(), System.getenv()));
         NodeConfig.prepareDirectories(settings);
         // Check before joining: a node that joins its cluster and then fails to start would count as a failed member.
@@ -152,7 +152,7 @@ public final class StandaloneNode implements AutoCloseable {
                 standalone.remote = RemotePort.open(server.remote().get(), server.admin(), node, standalone.backend);
             }
             node.followActorSystem(standalone::serveAdmin);
-            standalone.group.history().onReceived(StandaloneNode::logReceived);
+            standalone.group.history().onNewOrChangedFile(StandaloneNode::logReceived);
             standalone.group.history().onTransferEnd(StandaloneNode::logIncomplete);
             standalone.group.eventLog().addSynchronousListener(StandaloneNode::logTreeChange);
             return standalone;

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ConnectionLimit {
     /** The time a client has to send its request before its connection can be evicted. */
-    private static final Duration GRACE = Duration.ofMillis(500);
+    private static final Duration EVICTION_GRACE = Duration.ofMillis(500);
 
     private final int connectionsMax;
     private final EventLoop loop;
@@ -71,11 +71,11 @@ final class ConnectionLimit {
         }
         idleSinceNanos.entrySet().stream()
                 .findFirst()
-                .filter(oldest -> System.nanoTime() - oldest.getValue() >= GRACE.toNanos())
+                .filter(oldest -> System.nanoTime() - oldest.getValue() >= EVICTION_GRACE.toNanos())
                 .ifPresent(oldest -> oldest.getKey().close());
         if (!isCheckScheduled && !loop.isShuttingDown()) {
             isCheckScheduled = true;
-            loop.schedule(this::checkAgain, GRACE.toNanos(), TimeUnit.NANOSECONDS);
+            loop.schedule(this::checkAgain, EVICTION_GRACE.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 

@@ -176,24 +176,24 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         } catch (RuntimeException e) {
             LOG.error("the HTTP handler failed for {}", channel.remoteAddress(), e);
         } finally {
-            end(exchange, isComplete);
+            endOnEventLoop(exchange, isComplete);
         }
     }
 
     /** Passes the ended exchange from its worker thread back to the event loop. */
-    private void end(HttpExchange exchange, boolean isComplete) {
+    private void endOnEventLoop(HttpExchange exchange, boolean isComplete) {
         try {
             channel.eventLoop().execute(() -> {
                 exchange.requestBody().ifPresent(body -> bodies.release(body.length));
                 exchange.end(isComplete);
-                awaitNextRequest();
+                dispatchNextOrIdle();
             });
         } catch (RejectedExecutionException e) {
             LOG.debug("the server has closed, and the connection with it", e);
         }
     }
 
-    private void awaitNextRequest() {
+    private void dispatchNextOrIdle() {
         task = null;
         HttpExchange next = pipelined.poll();
         if (next != null) {

@@ -45,7 +45,7 @@ public final class HttpExchange implements Exchange {
     public static final int BODY_BYTES_MAX = 4 << 20;
 
     /** Clients send these unescaped, but {@link URI} rejects or misreads them. The same holds for [ ] in the path. */
-    private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
+    private static final Pattern CHARS_TO_ESCAPE = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
 
     /** A timed-out write is aborted only if the server is out of workers or connections, checked at this interval. */
     private static final Duration SERVER_FULL_CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -290,7 +290,7 @@ public final class HttpExchange implements Exchange {
         try {
             String[] parts = request.uri().split("\\?", 2);
             parts[0] = parts[0].replace("[", "%5B").replace("]", "%5D");
-            uri = new URI(UNESCAPED
+            uri = new URI(CHARS_TO_ESCAPE
                     .matcher(String.join("?", parts))
                     .replaceAll(found -> "%%%02X".formatted((int) found.group().charAt(0))));
             return !uri.isOpaque();

@@ -53,26 +53,26 @@ public final class MirrorServer implements AutoCloseable {
      * @throws OverlayException if a port cannot be bound
      */
     public static MirrorServer start(
-            MirrorSettings settings, Supplier<FetchRequests> downloads, FetchResources origins, MemberImages pushed) {
+            MirrorSettings settings, Supplier<FetchRequests> downloads, FetchResources resources, MemberImages pushed) {
         StoredResponses stored = new StoredResponses(downloads);
-        origins.useRegistryTls(RegistryCertificates.from(settings));
-        ContainerdStore.share(settings, origins);
+        resources.useRegistryTls(RegistryCertificates.from(settings));
+        ContainerdStore.share(settings, resources);
         MirrorServer mirror = settings.hasRegistryPort()
                 ? start(
                         settings.registryPorts(),
                         RegistryMirror.of(
                                 settings,
                                 downloads,
-                                origins,
+                                resources,
                                 stored,
                                 new PushedRegistry(
-                                        settings, new PendingImages(pushed, downloads, origins.clientPool()))))
+                                        settings, new PendingImages(pushed, downloads, resources.clientPool()))))
                 : new MirrorServer();
         if (!settings.http().isEmpty()) {
             mirror.listen(
                     "banyan-http-mirror",
                     settings.http().keySet(),
-                    new HttpMirror(settings, downloads, origins, stored)::handler);
+                    new HttpMirror(settings, downloads, resources, stored)::handler);
         }
         return mirror;
     }

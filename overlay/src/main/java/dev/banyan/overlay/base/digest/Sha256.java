@@ -40,13 +40,13 @@ public final class Sha256 {
     }
 
     /** Formats an already computed digest as {@link #PREFIX} and hexadecimal digits. */
-    public static String text(byte[] hash) {
+    public static String formatDigest(byte[] hash) {
         return PREFIX + HexFormat.of().formatHex(hash);
     }
 
-    /** The digest of some content, formatted by {@link #text}. */
+    /** The digest of some content, formatted by {@link #formatDigest}. */
     public static String prefixedHex(byte[] content) {
-        return text(create().digest(content));
+        return formatDigest(create().digest(content));
     }
 
     /** Returns the digest of the bytes in lower-case hexadecimal digits. */

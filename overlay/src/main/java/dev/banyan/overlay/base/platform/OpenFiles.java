@@ -30,7 +30,7 @@ public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
             }
         };
         boolean isComplete = showsWholeHost();
-        for (Path process : processes()) {
+        for (Path process : listProcEntries()) {
             if (Character.isDigit(String.valueOf(process.getFileName()).charAt(0))) {
                 // The init process may be protected even from root, and is no application, so ignore a denial.
                 isComplete &= inspect(process, found) || process.endsWith("1");
@@ -39,7 +39,7 @@ public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
         return new OpenFiles(paths, isComplete);
     }
 
-    private static List<Path> processes() {
+    private static List<Path> listProcEntries() {
         try (Stream<Path> entries = Files.list(PROC)) {
             return entries.toList();
         } catch (IOException | UncheckedIOException procUnavailable) {

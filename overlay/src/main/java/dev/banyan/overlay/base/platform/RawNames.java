@@ -25,18 +25,18 @@ public final class RawNames {
 
     /** The raw form of a path's file name. */
     public static String of(Path file) {
-        return ofRelative(file.getFileName());
+        return ofPath(file.getFileName());
     }
 
     /** The raw form of the target of a symbolic link. The target need not exist. */
     public static String ofTarget(Path target) {
         // Do not strip the root with Path.relativize: it drops "x/..", which changes the meaning if x is a link.
-        String raw = ofRelative(target);
+        String raw = ofPath(target);
         return target.isAbsolute() && NAMES_ARE_BYTES && !raw.startsWith("/") ? "/" + raw : raw;
     }
 
     /** The raw form of a whole path. If the path is absolute, the result may lack the leading slash. */
-    private static String ofRelative(Path name) {
+    private static String ofPath(Path name) {
         String text = name.toString().replace(File.separatorChar, '/');
         if (isAscii(text)) {
             return text;

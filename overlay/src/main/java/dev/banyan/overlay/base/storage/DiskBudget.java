@@ -149,7 +149,7 @@ public final class DiskBudget {
             try {
                 // Check the limit first, so that nothing is evicted for content that the limit refuses.
                 enforceLimit(claim, bytes, mayEvict);
-                makeRoom(claim, bytes, otherThan(claim), mayEvict);
+                makeRoomOnDisk(claim, bytes, otherThan(claim), mayEvict);
             } catch (NoSpaceException e) {
                 recordClaim(claim, before);
                 throw e;
@@ -184,12 +184,12 @@ public final class DiskBudget {
     void protectReserve(SpaceClaim claim, long bytes) throws NoSpaceException {
         if (spareBytes(FileSystemSpace.of(claim.directory), _ -> false) < bytes) {
             synchronized (evictionLock) {
-                makeRoom(claim, bytes, _ -> false, true);
+                makeRoomOnDisk(claim, bytes, _ -> false, true);
             }
         }
     }
 
-    private void makeRoom(SpaceClaim claim, long bytes, Predicate<SpaceClaim> countedClaims, boolean mayEvict)
+    private void makeRoomOnDisk(SpaceClaim claim, long bytes, Predicate<SpaceClaim> countedClaims, boolean mayEvict)
             throws NoSpaceException {
         FileSystemSpace before = FileSystemSpace.of(claim.directory);
         long spareBefore = spareBytes(before, countedClaims);
@@ -212,7 +212,7 @@ public final class DiskBudget {
                     < Math.min(bytes, expectedSpareBytes.getAsLong()));
         }
         if (expectedSpareBytes.getAsLong() < bytes) {
-            throw diskFull(claim, bytes, countedClaims);
+            throw diskFullError(claim, bytes, countedClaims);
         }
     }
 
@@ -231,7 +231,7 @@ public final class DiskBudget {
                 && new Eviction(itemsOn(FileSystemSpace.idOf(directory)).filter(StoredItem::isEvictable))
                                 .freeableBytes()
                         < missing) {
-            throw diskFull(new SpaceClaim(this, directory.resolve("."), name), bytes, _ -> true);
+            throw diskFullError(new SpaceClaim(this, directory.resolve("."), name), bytes, _ -> true);
         }
         if (bytes > 0 && settings.limitBytes() > 0) {
             List<StoredItem> content = contentItems();
@@ -239,13 +239,13 @@ public final class DiskBudget {
                     .mapToLong(entry -> entry.bytes() - entry.evictableBytes())
                     .sum();
             if (keptBytes + bytes > settings.limitBytes()) {
-                throw overLimit(name, bytes, content);
+                throw overLimitError(name, bytes, content);
             }
         }
     }
 
     /** The message is short, because a member's transfer result carries at most 200 characters. */
-    private NoSpaceException diskFull(SpaceClaim claim, long bytes, Predicate<SpaceClaim> countedClaims) {
+    private NoSpaceException diskFullError(SpaceClaim claim, long bytes, Predicate<SpaceClaim> countedClaims) {
         FileSystemSpace space = FileSystemSpace.of(claim.directory);
         long reserveBytes = settings.reserveOf(space.sizeBytes());
         return new NoSpaceException("disk full: " + claim.contentName + " needs " + formatSize(bytes) + ", but "
@@ -254,7 +254,7 @@ public final class DiskBudget {
                 + usage(itemsOn(space.id()).toList()));
     }
 
-    private NoSpaceException overLimit(String name, long bytes, List<StoredItem> content) {
+    private NoSpaceException overLimitError(String name, long bytes, List<StoredItem> content) {
         return new NoSpaceException("disk full: " + name + " needs " + formatSize(bytes)
                 + ", but banyan.storage.limit is " + formatSize(settings.limitBytes()) + usage(content));
     }
@@ -279,7 +279,7 @@ public final class DiskBudget {
         long claimed = claimedBytes(otherThan(claim));
         List<StoredItem> content = contentItems();
         if (!evictBeyondLimit(content, claimed + bytes, mayEvict, false)) {
-            throw overLimit(claim.contentName, bytes, mayEvict ? content : List.of());
+            throw overLimitError(claim.contentName, bytes, mayEvict ? content : List.of());
         }
     }
 

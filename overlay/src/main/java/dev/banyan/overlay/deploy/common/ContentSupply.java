@@ -47,7 +47,7 @@ public final class ContentSupply {
     private static final int ROUNDS_MAX = 10;
 
     /** The limit on the root's concurrent plans, and on a holder's transfers (doubled to send a small version). */
-    private static final int VERSIONS_MAX = 16;
+    private static final int CONCURRENT_SUPPLIES_MAX = 16;
 
     /** The maximum number of recipients of one transfer, so that the request fits into {@code banyan.state.value-limit}. */
     private static final int RECIPIENTS_MAX = 2000;
@@ -86,7 +86,7 @@ public final class ContentSupply {
     /** On the root, plans the transfers of a version that a member has requested. Does not block. */
     public void planTransfers(DeployMessages.Want want) {
         String supplyName = want.supplyName();
-        if (suppliesBeingPlanned.size() < VERSIONS_MAX && suppliesBeingPlanned.add(supplyName)) {
+        if (suppliesBeingPlanned.size() < CONCURRENT_SUPPLIES_MAX && suppliesBeingPlanned.add(supplyName)) {
             var _ = locateUntilDecided(want, 1)
                     .thenCompose(members -> assignHolders(want, members))
                     .thenCompose(_ -> context.thread().call(BATCH_DELAY, () -> supplyName))
@@ -163,7 +163,7 @@ public final class ContentSupply {
         // this member.
         if (versions == null
                 || recipients.isEmpty()
-                || suppliesBeingSent.size() >= (isSmall ? 2 * VERSIONS_MAX : VERSIONS_MAX)
+                || suppliesBeingSent.size() >= (isSmall ? 2 * CONCURRENT_SUPPLIES_MAX : CONCURRENT_SUPPLIES_MAX)
                 || !isRecorded(request.name(), request.content())) {
             return "";
         }

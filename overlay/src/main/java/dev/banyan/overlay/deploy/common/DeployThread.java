@@ -32,14 +32,14 @@ public final class DeployThread implements Executor {
 
     private volatile boolean stopped;
 
-    public DeployThread(String nodeName) {
+    public DeployThread(String ownerName) {
         executor = new ThreadPoolExecutor(
                 1,
                 1,
                 IDLE_TIMEOUT.toMillis(),
                 TimeUnit.MILLISECONDS,
                 new LinkedBlockingQueue<>(),
-                LibraryThreads.factory("banyan-" + nodeName + "-deploy", true),
+                LibraryThreads.factory("banyan-" + ownerName + "-deploy", true),
                 new ThreadPoolExecutor.DiscardPolicy());
         executor.allowCoreThreadTimeOut(true);
     }

@@ -250,7 +250,7 @@ public final class DeployedVersions {
                     .isPresent()) {
                 return "";
             }
-            return UnsharedFiles.describe(replaced, pruning.discarded(), opener)
+            return UnsharedFiles.describe(replaced, pruning.discardedNames(), opener)
                     .map(names -> "files written outside the shared paths stay in the previous version, and move to "
                             + path().getFileName() + ".shared/.unshared when it is pruned: " + names)
                     .orElse("");
@@ -393,7 +393,7 @@ public final class DeployedVersions {
     /** Deletes the name and its versions, but not the shared paths. Does nothing if a version is current, unless {@code evenIfCurrent} is set. */
     public void delete(boolean evenIfCurrent) throws IOException {
         if (evenIfCurrent || versions.current().isEmpty()) {
-            versions.deleteAll(pruning.discarded());
+            versions.deleteAll(pruning.discardedNames());
         }
     }
 }

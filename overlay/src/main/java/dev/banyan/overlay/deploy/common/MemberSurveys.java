@@ -121,11 +121,11 @@ public final class MemberSurveys {
         return CompletableFuture.completedFuture(probes)
                 .thenCompose(all -> reportQuery.query(all, timeout, members))
                 .thenApply(answers -> IntStream.range(0, probes.size())
-                        .mapToObj(index -> survey(probes.get(index), index, answers))
+                        .mapToObj(index -> toSurvey(probes.get(index), index, answers))
                         .toList());
     }
 
-    private Survey survey(DeployMessages.Probe probe, int index, QueryResult<List<Report>> result) {
+    private Survey toSurvey(DeployMessages.Probe probe, int index, QueryResult<List<Report>> result) {
         SortedMap<String, Report> reports = new TreeMap<>();
         result.answers().byMember().forEach((member, all) -> {
             if (index < all.size() && Names.NODE.matcher(member).matches()) {

@@ -65,14 +65,15 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         Strategy.Gate gate = strategy.gate();
         int responding = survey.targets().size();
         int known = nextTargets().knownCount();
-        Generation running =
+        Generation unfinished =
                 ledger.liveHead().filter(head -> !head.phase().isFinal()).orElse(null);
-        if (running != null) {
-            requireNoRunningMigration(running.progress().migration());
+        if (unfinished != null) {
+            requireNoRunningMigration(unfinished.progress().migration());
         }
-        if (running != null && !supersede) {
-            throw new CommandRefusedException("generation " + running.intent().number() + " of " + name + " "
-                    + describeUnfinished(running) + "resume it, roll it back, or deploy with --supersede");
+        if (unfinished != null && !supersede) {
+            throw new CommandRefusedException(
+                    "generation " + unfinished.intent().number() + " of " + name + " " + describeUnfinished(unfinished)
+                            + "resume it, roll it back, or deploy with --supersede");
         }
         // A cut-off node is allowed only one new generation. A second generation would have a higher number than a
         // rollback on the other side of the partition, and would override it.
@@ -94,16 +95,16 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     /** Describes an unfinished rollout for an error message. The text advises waiting only if the rollout can end without an operator. */
-    private String describeUnfinished(Generation running) {
-        String driver = running.progress().turn().driver();
+    private String describeUnfinished(Generation unfinished) {
+        String driver = unfinished.progress().turn().driver();
         if (survey.hasFlag(driver, Report.Flag.DRIVES)) {
             return "is still being rolled out by " + driver + "; wait for it, ";
         }
-        if (!running.phase().isAdvancing()) {
+        if (!unfinished.phase().isAdvancing()) {
             return "is paused; ";
         }
         return "has lost its driver " + driver
-                + (Quorum.of(running, survey).mayTakeOver()
+                + (Quorum.of(unfinished, survey).mayTakeOver()
                         ? "; try again when another deployer has finished it, or "
                         : ", and too few targets respond for a takeover; ");
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 /** A member's attempts to download the files of one version. Guarded by its {@link Downloads}. */
 final class Download {
     /** The number of failed downloads after which the member reports a failure. It continues to try. */
-    private static final int FAILURES_MAX = 3;
+    private static final int FAILURES_BEFORE_REPORT = 3;
 
     /**
      * After more unanswered requests than this, the download is no longer {@linkplain #isExpected expected}. A rollback
@@ -19,7 +19,7 @@ final class Download {
     /** The number of unanswered requests after which the member reports that an image is unavailable. */
     private static final int UNANSWERED_MAX = 24;
 
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long REPEATED_FAILURE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** The time without a transfer after which a rollout gives up on the member. */
     private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -84,7 +84,7 @@ final class Download {
             failedHolders.removeFirst();
         }
         failedHolders.add(holder);
-        retryAtNanos = nowNanos + (hasFailedRepeatedly() ? RETRY_NANOS : 0);
+        retryAtNanos = nowNanos + (hasFailedRepeatedly() ? REPEATED_FAILURE_PAUSE_NANOS : 0);
         nextRequestNanos = retryAtNanos;
     }
 
@@ -110,7 +110,7 @@ final class Download {
     }
 
     private boolean hasFailedRepeatedly() {
-        return failedHolders.size() >= FAILURES_MAX;
+        return failedHolders.size() >= FAILURES_BEFORE_REPORT;
     }
 
     Optional<String> failure() {

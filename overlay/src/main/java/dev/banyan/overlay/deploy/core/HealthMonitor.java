@@ -50,11 +50,11 @@ final class HealthMonitor {
     }
 
     /** Starts a check if one is due. Returns when to poll again; NEVER if a check is running or none is configured. */
-    long poll(long nowNanos, Installed installed, Intent intent, boolean isUrgent) {
+    long poll(long nowNanos, Installed installed, Intent intent, boolean needsResultSoon) {
         if (checking || !programs.has(Follower.Program.HEALTH_CHECK, installed.content())) {
             return TreeProtocol.NEVER;
         }
-        long pauseNanos = isUrgent || isUndecided()
+        long pauseNanos = needsResultSoon || isUndecided()
                 ? HealthGate.INTERVAL_NANOS
                 : programs.checkInterval().toNanos();
         if (lastCheckEndNanos.isPresent() && nowNanos < lastCheckEndNanos.getAsLong() + pauseNanos) {

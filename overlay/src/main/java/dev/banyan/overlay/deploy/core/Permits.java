@@ -88,8 +88,8 @@ public final class Permits {
     }
 
     /** Suspends new grants until a fixed delay after the given time, so that members can renew earlier permits. */
-    public void becameRoot(long nowNanos) {
-        suspendedUntilNanos = nowNanos + RENEWAL_WAIT_NANOS;
+    public void becameRoot(long rootSinceNanos) {
+        suspendedUntilNanos = rootSinceNanos + RENEWAL_WAIT_NANOS;
     }
 
     public Reply handle(long nowNanos, Request request) {

@@ -82,7 +82,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
         Assignment undone = stable.first(assignment -> survey.appliesInScope(assignment, scope))
                 .orElseThrow(() -> noEarlierVersion(scope));
         String undoneScope = Selectors.intersection(undone.selector(), scope);
-        requireRoomForException(stable, undoneScope);
+        requireRoomForExclusion(stable, undoneScope);
         StableVersions next = stable.without(undone, undoneScope);
         return new Plan(
                 next,
@@ -110,7 +110,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
     }
 
     /** Fails if {@link Assignment#except} is full, because one more partial rollback would withdraw the version from all its members. */
-    private void requireRoomForException(StableVersions stable, String scope) {
+    private void requireRoomForExclusion(StableVersions stable, String scope) {
         stable.first(assignment -> request.scope().isPresent() && survey.appliesInScope(assignment, scope))
                 .filter(assignment -> assignment.except().size() == Assignment.EXCEPTIONS_MAX
                         && !Selectors.implies(assignment.selector(), scope))
@@ -138,7 +138,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
     private Plan planForVersion(StableVersions stable, String scope, String idPrefix) {
         List<Assignment> deployed = findByIdPrefix(name, ledger, idPrefix);
         Content content = deployed.getFirst().content();
-        requireRoomForException(stable, scope);
+        requireRoomForExclusion(stable, scope);
         StableVersions next = stable;
         Set<String> selectors = new TreeSet<>();
         for (Assignment assignment : deployed) {

@@ -56,7 +56,7 @@ final class Staging {
                         content,
                         copy,
                         goal.verifiesCopy()
-                                && isVersionToActivate(goal, content)
+                                && isGoalTarget(goal, content)
                                 && !isInstalledInThisAttempt(goal, content, installed));
             } else if (mustDownload(goal, content, installed)) {
                 if (downloads.takeDueRequest(nowNanos, content)) {
@@ -80,7 +80,7 @@ final class Staging {
         return mustDownload(goal, content, installed) ? SupplyPlan.Need.LACKING : SupplyPlan.Need.NONE;
     }
 
-    private static boolean isVersionToActivate(Goal goal, Content content) {
+    private static boolean isGoalTarget(Goal goal, Content content) {
         return goal.target().filter(content::equals).isPresent();
     }
 
@@ -154,7 +154,7 @@ final class Staging {
                                         && goal.replacesModifiedCopy(downloads
                                                 .propertyOf(content, Download::isExpected)
                                                 .orElse(true))
-                                        && isVersionToActivate(goal, content)
+                                        && isGoalTarget(goal, content)
                                         && !isInstalledInThisAttempt(goal, content, installed)))
                         .isPresent();
     }

@@ -233,10 +233,10 @@ final class Switcher {
      *
      * @param head the head of the ledger that the member last followed
      */
-    long windDown(long nowNanos, Optional<Generation> head, boolean isDeleted) {
+    long windDown(long nowNanos, Optional<Generation> head, boolean deletesFiles) {
         permit.release();
         if (activation != null) {
-            switchOrAbandon(nowNanos, activation, Optional.empty(), isDeleted);
+            switchOrAbandon(nowNanos, activation, Optional.empty(), deletesFiles);
         }
         if (activation == null) {
             health.reset();
@@ -244,11 +244,11 @@ final class Switcher {
                     .map(Goal::head)
                     .or(() -> installed.map(Installed::generation).flatMap(wiring.history()))
                     .or(() -> head)
-                    .filter(_ -> !isDeleted && hasOutcome(Installed.Outcome.PENDING))
+                    .filter(_ -> !deletesFiles && hasOutcome(Installed.Outcome.PENDING))
                     .ifPresent(known ->
                             newActivation(installed.orElseThrow(), known).switchVersion(nowNanos));
         }
-        return activation == null ? TreeProtocol.NEVER : activation.poll(nowNanos, isDeleted, false);
+        return activation == null ? TreeProtocol.NEVER : activation.poll(nowNanos, deletesFiles, false);
     }
 
     /**

@@ -15,12 +15,12 @@ public final class WavePlanner {
     /**
      * The next wave.
      *
-     * @param waiting the members that have not been activated
+     * @param remaining the members that have not been activated
      * @param size the maximum number of members; 0 for no limit. A wave with a size, or of one site, is also limited to
      *     {@link MemberHashes#SIZE_MAX}
      */
-    static List<String> nextWave(List<String> waiting, int size, Strategy strategy, Survey survey) {
-        List<String> ordered = ordered(waiting, strategy, survey);
+    static List<String> nextWave(List<String> remaining, int size, Strategy strategy, Survey survey) {
+        List<String> ordered = ordered(remaining, strategy, survey);
         String site = survey.siteOf(ordered.getFirst());
         int limit = size == 0 && !strategy.bySite()
                 ? Integer.MAX_VALUE
@@ -32,8 +32,8 @@ public final class WavePlanner {
     }
 
     /** Chooses the canaries. Members without a hook or health check come last, as they cannot detect a bad version. */
-    static List<String> canaries(List<String> waiting, int count, Strategy strategy, Survey survey) {
-        return ordered(waiting, strategy, survey).stream()
+    static List<String> canaries(List<String> remaining, int count, Strategy strategy, Survey survey) {
+        return ordered(remaining, strategy, survey).stream()
                 .sorted(Comparator.comparing(member -> !survey.hasFlag(member, Report.Flag.CHECKED)))
                 .limit(Math.min(count, MemberHashes.SIZE_MAX))
                 .toList();
@@ -59,15 +59,15 @@ public final class WavePlanner {
 
     /** The waves of a rollout to the targets of a survey, assuming that no target fails. */
     public static List<List<String>> allWaves(Strategy strategy, Survey survey) {
-        Set<String> waiting = new TreeSet<>(survey.targets().keySet());
-        int size = strategy.waveSize(waiting.size());
+        Set<String> remaining = new TreeSet<>(survey.targets().keySet());
+        int size = strategy.waveSize(remaining.size());
         List<List<String>> waves = new ArrayList<>();
-        while (!waiting.isEmpty()) {
+        while (!remaining.isEmpty()) {
             List<String> wave = waves.isEmpty() && strategy.canary() > 0
-                    ? canaries(List.copyOf(waiting), strategy.canary(), strategy, survey)
-                    : nextWave(List.copyOf(waiting), size, strategy, survey);
+                    ? canaries(List.copyOf(remaining), strategy.canary(), strategy, survey)
+                    : nextWave(List.copyOf(remaining), size, strategy, survey);
             waves.add(wave);
-            wave.forEach(waiting::remove);
+            wave.forEach(remaining::remove);
         }
         return waves;
     }

@@ -130,7 +130,7 @@ public final class ImageFollowers implements MemberImages {
     }
 
     private void watchForStaleRecords() {
-        if (followsAnyAuthor()) {
+        if (acceptsPushes()) {
             tagChecks.recheckWhileStale();
         }
     }
@@ -149,7 +149,7 @@ public final class ImageFollowers implements MemberImages {
         });
     }
 
-    private boolean followsAnyAuthor() {
+    private boolean acceptsPushes() {
         return canServe() && !context.settings().from().isEmpty();
     }
 
@@ -174,7 +174,7 @@ public final class ImageFollowers implements MemberImages {
 
     @Override
     public Optional<String> awaitCurrent() throws InterruptedException {
-        if (!followsAnyAuthor()) {
+        if (!acceptsPushes()) {
             return Optional.empty();
         }
         return areRecordsRestored ? tagChecks.awaitCurrent() : Optional.of("this member is replacing damaged records");
@@ -306,7 +306,7 @@ public final class ImageFollowers implements MemberImages {
         ImageRecords.View view = context.images();
         String repository = view.repositories().getOrDefault(want.name(), "");
         Predicate<PushedImage> isWanted = image -> image.content().equals(want.content());
-        boolean mayNeed = followsAnyAuthor()
+        boolean mayNeed = acceptsPushes()
                 && (view.trusted().of(repository).stream().noneMatch(isWanted)
                         || imagesToServe(repository).stream().anyMatch(isWanted));
         return followerOf(repository)

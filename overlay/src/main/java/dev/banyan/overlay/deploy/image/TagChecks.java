@@ -85,7 +85,7 @@ public final class TagChecks {
                 QueryService.RESERVED_PREFIX + "image-revisions", TopicCodec.text(), REVISIONS);
         rootQuery.answerLater(
                 any -> CompletableFuture.completedFuture(any).thenComposeAsync(_ -> revisionsAsRoot(), Callbacks.POOL));
-        memberQuery.answerLater(_ -> CompletableFuture.completedStage(new Revisions(isSettled(), ownRevisions())));
+        memberQuery.answerLater(_ -> CompletableFuture.completedStage(new Revisions(isSettled(), localRevisions())));
     }
 
     /**
@@ -96,7 +96,7 @@ public final class TagChecks {
         return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - host.nowNanos();
     }
 
-    private Map<String, Long> ownRevisions() {
+    private Map<String, Long> localRevisions() {
         return context.records().images().revisions(host.group());
     }
 
@@ -146,7 +146,7 @@ public final class TagChecks {
     }
 
     private boolean hasRevisions(Map<String, Long> required) {
-        Map<String, Long> own = ownRevisions();
+        Map<String, Long> own = localRevisions();
         return context.settings().from().stream()
                 .allMatch(author -> own.getOrDefault(author, 0L) >= required.getOrDefault(author, 0L));
     }
@@ -198,7 +198,7 @@ public final class TagChecks {
             current = startSurvey(isSettled).thenApply(this::updateStalenessFrom);
             cachedSurvey = current;
         }
-        return current.thenApply(known -> mergedWithOwn(known.isSettled(), List.of(known)));
+        return current.thenApply(known -> mergedWithLocal(known.isSettled(), List.of(known)));
     }
 
     /**
@@ -206,7 +206,7 @@ public final class TagChecks {
      * are current can stand in for an author.
      */
     private CompletableFuture<Revisions> startSurvey(boolean isSettled) {
-        Set<String> authors = ownRevisions().keySet();
+        Set<String> authors = localRevisions().keySet();
         List<String> onlineAuthors = host.members().stream()
                 .filter(member -> !member.equals(context.self())
                         && (authors.contains(CertificateNames.normalized(member))
@@ -222,7 +222,7 @@ public final class TagChecks {
                     Set<String> responded = replies.keySet().stream()
                             .map(CertificateNames::normalized)
                             .collect(Collectors.toSet());
-                    return mergedWithOwn(
+                    return mergedWithLocal(
                             isSettled
                                     || responded.containsAll(authors)
                                     || replies.values().stream().anyMatch(Revisions::isSettled)
@@ -232,8 +232,8 @@ public final class TagChecks {
                 .toCompletableFuture();
     }
 
-    private Revisions mergedWithOwn(boolean isSettled, Collection<Revisions> others) {
-        Map<String, Long> highest = new HashMap<>(ownRevisions());
+    private Revisions mergedWithLocal(boolean isSettled, Collection<Revisions> others) {
+        Map<String, Long> highest = new HashMap<>(localRevisions());
         others.forEach(one -> one.byAuthor().forEach((author, number) -> highest.merge(author, number, Math::max)));
         return new Revisions(isSettled, highest);
     }

@@ -204,7 +204,7 @@ public final class DeploymentRecords {
             byte[] body = LedgerCodec.encode(new LedgerCodec.Entry(group, key, ledger, slot.tombstones()));
             // Check that the body can be decoded, because an unreadable record would end the deployment.
             LedgerCodec.decode(body);
-            write(slot.key(), body, "the deployment of " + key);
+            write(slot.recordKey(), body, "the deployment of " + key);
         }
     }
 

@@ -26,7 +26,7 @@ final class LedgerIndex {
     record GroupAndName(String group, String name) {}
 
     /** The record to write a ledger to, with the tombstones of deployments that used this record, newest first. */
-    record Slot(String key, List<Tombstone> tombstones) {}
+    record Slot(String recordKey, List<Tombstone> tombstones) {}
 
     /** One ledger that a record contains: either the record's own ledger, or that of one of its tombstones. */
     private record RecordedLedger(RecordId id, String environment, Ledger ledger) {}
@@ -177,6 +177,6 @@ final class LedgerIndex {
                 kept.remove(index);
             }
         }
-        return new Slot(slot.key(), kept);
+        return new Slot(slot.recordKey(), kept);
     }
 }

@@ -204,7 +204,7 @@ final class BulkLinkPort implements LinkListener {
 
     private void failAsMalformed(Link fromLink, String reason) {
         driver.execute(ports::countMalformed);
-        fromLink.fail(
+        fromLink.closeWithError(
                 LinkReason.MALFORMED_FRAME, "bulk link of " + driver.header().id() + ": " + reason);
     }
 

@@ -145,7 +145,7 @@ final class BulkLinkPorts {
         sender.dropAll(port);
         switch (effect.cause()) {
             case TRANSFER_OVER, TOO_MANY_LINKS, STALLED -> link.close(effect.reason());
-            case PROTOCOL_ERROR, BAD_CHUNKS -> link.fail(LinkReason.MALFORMED_FRAME, effect.reason());
+            case PROTOCOL_ERROR, BAD_CHUNKS -> link.closeWithError(LinkReason.MALFORMED_FRAME, effect.reason());
         }
     }
 

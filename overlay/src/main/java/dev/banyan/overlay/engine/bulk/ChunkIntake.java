@@ -131,7 +131,7 @@ final class ChunkIntake {
                         .countCompressionSaving(
                                 frame.readableBytes() - payload.frame().readableBytes());
             }
-            meter.countVerifiedFromPeer(
+            meter.countVerifiedFromNetwork(
                     nanoClock.getAsLong(), TransferFile.content(frame).readableBytes());
             coreInputs.accept((core, now) -> core.chunkVerified(now, index));
         } else {

@@ -54,7 +54,7 @@ final class ChunkSender {
 
         private int frameType;
         private long beganNanos;
-        private boolean isLinkSlow = true;
+        private boolean mayFragment = true;
     }
 
     static final class QueuedChunk {
@@ -125,7 +125,7 @@ final class ChunkSender {
         CurrentSend current = port.currentSend();
         while (current.unsent != null && link.writable()) {
             ByteBuf unsent = current.unsent;
-            if (current.isLinkSlow
+            if (current.mayFragment
                     && port.acceptsFragments()
                     && unsent.readableBytes() >= 2 * ChunkFragments.FRAGMENT_BYTES) {
                 link.send(BulkCodec.FRAGMENT, unsent.readSlice(ChunkFragments.FRAGMENT_BYTES));
@@ -138,7 +138,7 @@ final class ChunkSender {
         TransferCore.Call completionReport = current.completionReport;
         if (completionReport != null && current.unsent == null && link.writable()) {
             current.completionReport = null;
-            current.isLinkSlow = wiring.nanoClock().getAsLong() - current.beganNanos > SLOW_CHUNK_NANOS;
+            current.mayFragment = wiring.nanoClock().getAsLong() - current.beganNanos > SLOW_CHUNK_NANOS;
             coreInputs.accept(completionReport);
         }
         return current.completionReport == null && link.writable();

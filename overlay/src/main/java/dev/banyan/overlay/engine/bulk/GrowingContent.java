@@ -49,7 +49,8 @@ final class GrowingContent {
                     if (!driver.isOver()) {
                         long nowNanos = parts.wiring().nanoClock().getAsLong();
                         parts.meter()
-                                .countVerifiedFromPeer(nowNanos, driver.header().chunkLength(index));
+                                .countVerifiedFromNetwork(
+                                        nowNanos, driver.header().chunkLength(index));
                         addPage(index, digests);
                     }
                 });

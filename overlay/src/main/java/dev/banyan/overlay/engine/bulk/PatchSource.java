@@ -53,7 +53,7 @@ final class PatchSource implements ChunkSource {
     private final LocalRecovery recovery;
     private final TransferHeader header;
     private final PatchSupplier supplier;
-    private final Alarm renewal;
+    private final Alarm renewalAlarm;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private Stage stage = Stage.IDLE;
@@ -68,7 +68,7 @@ final class PatchSource implements ChunkSource {
         this.recovery = recovery;
         this.header = parts.driver().header();
         this.supplier = parts.wiring().listener().patchSupplier();
-        this.renewal = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::holdBack);
+        this.renewalAlarm = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::renewHoldBack);
     }
 
     @Override
@@ -78,7 +78,7 @@ final class PatchSource implements ChunkSource {
             startNanos = parts.wiring().nanoClock().getAsLong();
             noPatchReason.ifPresent(parts.meter().savings()::recordNotPatched);
             stage = noPatchReason.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
-            holdBack();
+            renewHoldBack();
         }
         return stage != Stage.IDLE && stage != Stage.OVER;
     }
@@ -88,10 +88,10 @@ final class PatchSource implements ChunkSource {
      * PatchSupplier} bounds the wait for the patch. The hold-back is not renewed while digest pages are awaited, so its
      * timeout bounds that wait.
      */
-    private void holdBack() {
+    private void renewHoldBack() {
         if (stage == Stage.AWAITING_PATCH || stage == Stage.RESTORING) {
             recovery.callCore((core, now) -> core.holdBackChunks(now, chunksToHoldBack(now)));
-            renewal.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_INTERVAL_NANOS);
+            renewalAlarm.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_INTERVAL_NANOS);
         }
     }
 
@@ -115,7 +115,7 @@ final class PatchSource implements ChunkSource {
         patch.restore(new RestoredContentStream(parts.pages().snapshot(), patch.sizeBytes()))
                 .whenComplete((_, failure) ->
                         runIfInStage(Stage.RESTORING, () -> whenWritten(() -> onRestoreEnded(failure))));
-        holdBack();
+        renewHoldBack();
     }
 
     private void onRestoreEnded(@Nullable Throwable failure) {
@@ -145,7 +145,7 @@ final class PatchSource implements ChunkSource {
     @Override
     public void cancel() {
         stage = Stage.OVER;
-        renewal.cancel();
+        renewalAlarm.cancel();
         if (ended.complete(null)) {
             supplier.release();
         }

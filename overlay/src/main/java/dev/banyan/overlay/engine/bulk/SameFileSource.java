@@ -75,7 +75,7 @@ final class SameFileSource implements ChunkSource {
         ByteBuf chunk = Unpooled.buffer(header.chunkBytes());
         try (FileChannel channel = FileChannel.open(file, LinkOption.NOFOLLOW_LINKS)) {
             for (int index : new int[] {0, header.chunkCountOfPage(0) - 1}) {
-                PositionalIo.read(channel, header.chunkOffset(index), header.chunkLength(index), chunk.clear());
+                PositionalIo.readFully(channel, header.chunkOffset(index), header.chunkLength(index), chunk.clear());
                 if (!pages.matchesDigest(index, chunk)) {
                     return false;
                 }

@@ -56,7 +56,7 @@ final class TransferMeter {
         verifiedChunks += chunks;
     }
 
-    synchronized void countVerifiedFromPeer(long nowNanos, int bytes) {
+    synchronized void countVerifiedFromNetwork(long nowNanos, int bytes) {
         if (verifiedChunks > recoveredChunks) {
             longestGapNanos = Math.max(longestGapNanos, nowNanos - lastVerifiedNanos);
         }

@@ -69,9 +69,9 @@ final class TransferSampler {
     }
 
     /** Takes a sample, which completes after about a second. Concurrent requests share one sample. */
-    CompletionStage<TransferSample> sample(LinkService links) {
+    CompletionStage<TransferSample> sample(LinkService linkService) {
         if (currentSample == null || currentSample.result.isDone()) {
-            currentSample = new SampleInProgress(links);
+            currentSample = new SampleInProgress(linkService);
             currentSample.pollLater();
         }
         return currentSample.result;
@@ -105,7 +105,7 @@ final class TransferSampler {
 
     private final class SampleInProgress {
         final CompletableFuture<TransferSample> result = new CompletableFuture<>();
-        private final LinkService links;
+        private final LinkService linkService;
         private final long beganNanos = nowNanos();
         private final TransferSnapshot before = snapshots.get();
         private final CpuDemand loopCpu = CpuDemand.ofCurrentThread();
@@ -116,8 +116,8 @@ final class TransferSampler {
         private final Map<NodeId, ConditionCounts> sendLimits = new TreeMap<>();
         private int polls;
 
-        SampleInProgress(LinkService links) {
-            this.links = links;
+        SampleInProgress(LinkService linkService) {
+            this.linkService = linkService;
         }
 
         void pollLater() {
@@ -128,7 +128,7 @@ final class TransferSampler {
             polls++;
             waits.count(TransferSample.DISK, parts.disk().pendingCount() > 0);
             waits.count(TransferSample.INPUT, growing.awaitsInput());
-            receiveLimits.count(DOWN_LIMIT, links.isDownLimitReached());
+            receiveLimits.count(DOWN_LIMIT, linkService.isDownLimitReached());
             receiveLimits.count(CROSS_SITE_LIMIT, nowNanos() < inboundSlotEndNanos);
             ports.all().forEach(this::pollLink);
             long elapsedNanos = nowNanos() - beganNanos;
@@ -153,7 +153,7 @@ final class TransferSampler {
                     hasBacklog
                             && parts.file().isAtSource()
                             && parts.wiring().sourceLimit().isThrottling());
-            limits.count("banyan.link.up-limit", hasBacklog && links.isUpLimitReached());
+            limits.count("banyan.link.up-limit", hasBacklog && linkService.isUpLimitReached());
             limits.count(CROSS_SITE_LIMIT, isSlotLimited);
         }
 

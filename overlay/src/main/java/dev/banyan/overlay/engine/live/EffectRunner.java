@@ -144,7 +144,7 @@ final class EffectRunner implements StreamHost {
         LinkPorts.Port port = ports.of(effect.link());
         if (port != null) {
             ports.close(port.number);
-            port.link.fail(LinkReason.PROTOCOL_ERROR, effect.detail());
+            port.link.closeWithError(LinkReason.PROTOCOL_ERROR, effect.detail());
         }
     }
 }

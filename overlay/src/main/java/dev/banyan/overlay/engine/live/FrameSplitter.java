@@ -27,7 +27,7 @@ final class FrameSplitter {
             case LiveFrame.Positions positions ->
                 split(positions.held(), FrameWriter::heldRange, LiveFrame.Positions::new);
             case LiveFrame.Interest interest ->
-                split(interest.wishes(), FrameWriter::topicInterest, LiveFrame.Interest::new);
+                split(interest.interests(), FrameWriter::topicInterest, LiveFrame.Interest::new);
             case LiveFrame.Evicted evicted -> split(evicted.departed(), FrameWriter::departed, LiveFrame.Evicted::new);
             case LiveFrame.Floors floors ->
                 split(floors.floors(), FrameWriter::floor, some -> new LiveFrame.Floors(floors.term(), some));

@@ -61,8 +61,8 @@ record FrameWriter(FrameOut out, boolean more) {
 
     void heldRange(HeldRange held) {
         out.number(held.alias());
-        position(held.low());
-        offsetOrNone(held.have());
+        position(held.first());
+        offsetOrNone(held.logEnd());
     }
 
     void topicInterest(TopicInterest interest) {
@@ -89,11 +89,11 @@ record FrameWriter(FrameOut out, boolean more) {
     }
 
     void extent(Extent extent) {
-        out.number(extent.stream());
-        offsetOrNone(extent.least() == Extent.NOBODY ? -1 : extent.least());
-        position(extent.most());
-        flag(extent.published());
-        out.number(extent.demoted());
+        out.number(extent.alias());
+        offsetOrNone(extent.lowestOffset() == Extent.NOBODY ? -1 : extent.lowestOffset());
+        position(extent.highestPosition());
+        flag(extent.containsPublisher());
+        out.number(extent.demotedMembers());
     }
 
     void departed(Departed departed) {
@@ -135,7 +135,7 @@ record FrameWriter(FrameOut out, boolean more) {
             }
             case LiveFrame.Interest interest -> {
                 out.u8(FrameKinds.INTEREST);
-                list(interest.wishes(), this::topicInterest);
+                list(interest.interests(), this::topicInterest);
             }
             case LiveFrame.TopicSynced synced -> {
                 out.u8(FrameKinds.TOPIC_SYNCED);
@@ -173,9 +173,9 @@ record FrameWriter(FrameOut out, boolean more) {
         out.u8(FrameKinds.STREAM_ANNOUNCED);
         out.number(frame.alias());
         stream(frame.stream());
-        position(frame.low());
+        position(frame.first());
         position(frame.last());
-        offsetOrNone(frame.have());
+        offsetOrNone(frame.logEnd());
         out.number(frame.floor());
         flag(frame.publisherBelow());
     }
@@ -292,7 +292,7 @@ record FrameWriter(FrameOut out, boolean more) {
         out.u8(FrameKinds.SUPPLY);
         stream(message.stream());
         out.number(message.alias());
-        position(message.low());
+        position(message.first());
         out.number(message.until());
     }
 
@@ -310,7 +310,7 @@ record FrameWriter(FrameOut out, boolean more) {
         out.u8(FrameKinds.ABSENT);
         node(message.member());
         out.number(message.ageNanos());
-        out.number(message.forgottenAgeNanos());
+        out.number(message.withdrawnAgeNanos());
     }
 
     private void writeInterrupted(RecoveryMessage.Interrupted message) {

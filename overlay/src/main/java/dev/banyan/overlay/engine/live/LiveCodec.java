@@ -45,7 +45,7 @@ public final class LiveCodec {
     static final int NODE_CHARS_MAX = 200;
 
     /** The maximum total size of a frame that is split: enough for a report of 100,000 members with long names. */
-    static final int REPORT_BYTES_MAX = 32 << 20;
+    static final int SPLIT_FRAME_BYTES_MAX = 32 << 20;
 
     /** The lowest allowed payload limit, which fits a frame with the longest possible list entry. */
     private static final int PAYLOAD_LIMIT_MIN = 4096;
@@ -81,8 +81,8 @@ public final class LiveCodec {
         if (bytes <= payloadLimitBytes) {
             return List.of(encode(frame, bytes, false));
         }
-        if (bytes > REPORT_BYTES_MAX) {
-            throw new IllegalArgumentException("a topic frame has " + bytes + " bytes; at most " + REPORT_BYTES_MAX
+        if (bytes > SPLIT_FRAME_BYTES_MAX) {
+            throw new IllegalArgumentException("a topic frame has " + bytes + " bytes; at most " + SPLIT_FRAME_BYTES_MAX
                     + " are allowed: lower banyan.live.roster-limit or use shorter node names");
         }
         List<LiveFrame> parts = new FrameSplitter(payloadLimitBytes).split(frame);

@@ -62,9 +62,9 @@ public final class LiveDecoder {
 
         void add(LiveFrame.Report part, int partBytes) throws LiveFormatException {
             bytes += partBytes;
-            if (bytes > LiveCodec.REPORT_BYTES_MAX) {
+            if (bytes > LiveCodec.SPLIT_FRAME_BYTES_MAX) {
                 throw new LiveFormatException("a report has at least " + bytes + " bytes; at most "
-                        + LiveCodec.REPORT_BYTES_MAX + " are allowed");
+                        + LiveCodec.SPLIT_FRAME_BYTES_MAX + " are allowed");
             }
             memberRecords.addAll(part.memberRecords());
             topics.addAll(part.topics());

@@ -265,7 +265,7 @@ public final class LiveShell implements LiveStreams {
                 handleControlFrame(port, frame.payload());
             }
         } catch (LiveFormatException e) {
-            port.link.fail(
+            port.link.closeWithError(
                     LinkReason.MALFORMED_FRAME, "invalid topic frame from " + port.peer() + ": " + e.getMessage());
         }
         return true;

@@ -73,7 +73,7 @@ final class LocalPublisher implements OutgoingStream {
         isRunScheduled.set(false);
         for (Command command = commands.poll(); command != null; command = commands.poll()) {
             if (command instanceof Command.Bytes bytes) {
-                enqueue(bytes.messages());
+                addUnwritten(bytes.messages());
             } else if (command instanceof Command.Receipt receipt && !ended) {
                 shell.feedAndRun((core, now) -> core.receiptRequested(now, stream, receipt.number(), receipt.end()));
             } else if (command instanceof Command.Close) {
@@ -83,7 +83,7 @@ final class LocalPublisher implements OutgoingStream {
         writeUpToLimit();
     }
 
-    private void enqueue(ByteBuf messages) {
+    private void addUnwritten(ByteBuf messages) {
         if (ended || closing) {
             messages.release();
         } else {

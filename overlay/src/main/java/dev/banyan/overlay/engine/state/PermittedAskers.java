@@ -64,22 +64,21 @@ final class PermittedAskers {
      * Verifies the {@link AskerProof} in a carrier query, and removes and returns the held query that it signs. An
      * invalid proof does not use up the challenge.
      */
-    synchronized HeldQuery verifyAndRelease(StateMessage.Asked proofQuery) throws RefusedException {
+    synchronized HeldQuery verifyAndRelease(StateMessage.Asked carrier) throws RefusedException {
         AskerProof proof;
         try {
-            proof = AskerProof.decode(proofQuery.question());
+            proof = AskerProof.decode(carrier.question());
         } catch (IllegalArgumentException malformed) {
-            throw recordRefusal(proofQuery.topic(), Verdict.FORGED.reason());
+            throw recordRefusal(carrier.topic(), Verdict.FORGED.reason());
         }
         dropExpired();
         HeldQuery waiting = held.get(proof.queryId());
         if (waiting == null || !proof.tokens().contains(waiting.token())) {
             throw recordRefusal(
-                    proofQuery.topic(),
-                    "its signature has expired, has been used, or is for another member; ask again");
+                    carrier.topic(), "its signature has expired, has been used, or is for another member; ask again");
         }
         String topic = waiting.query().topic();
-        Verdict verdict = proof.verify(signatures, waiting.query(), proofQuery.id());
+        Verdict verdict = proof.verify(signatures, waiting.query(), carrier.id());
         if (verdict != Verdict.VALID) {
             throw recordRefusal(topic, verdict.reason());
         }

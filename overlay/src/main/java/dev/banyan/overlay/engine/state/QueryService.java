@@ -103,7 +103,7 @@ public final class QueryService {
     /** The maximum number of parts of a split query. It is small because each part travels over the whole tree. */
     private static final int PARTS_MAX = 16;
 
-    private static final int FAILURE_CHARS_MAX = 300;
+    private static final int PRINTABLE_CHARS_MAX = 300;
 
     private static final int RESPONDER_THREADS = 8;
     private static final int QUEUED_QUERIES_MAX = 1000;
@@ -487,7 +487,7 @@ public final class QueryService {
     /** Converts text to one short line that is safe for messages and terminals. */
     static String printable(String reason) {
         return reason.codePoints()
-                .limit(FAILURE_CHARS_MAX)
+                .limit(PRINTABLE_CHARS_MAX)
                 .map(c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE ? ' ' : c)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();

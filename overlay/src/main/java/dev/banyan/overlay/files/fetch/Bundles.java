@@ -83,7 +83,7 @@ public final class Bundles {
             Job job = new Job(parts);
             parts.forEach(part -> jobsByPartKey.put(part.key(), job));
             if (!wiring.group().runOnLoop(job::claim)) {
-                job.change(BundleJob::end);
+                job.applyAndWake(BundleJob::end);
             }
         }
     }
@@ -137,7 +137,7 @@ public final class Bundles {
 
         @Override
         public void close() {
-            job.change(state -> state.onPartFinished(part.key(), isStored, wiring.nowNanos()));
+            job.applyAndWake(state -> state.onPartFinished(part.key(), isStored, wiring.nowNanos()));
         }
     }
 
@@ -176,11 +176,11 @@ public final class Bundles {
     void onLeaseDecision(CoordinatorEffect.FetchOrigin grant) {
         Job job = jobsByBundleKey.get(grant.key());
         if (job != null && grant.mayDownloadParts().orElse(false)) {
-            job.change(state -> state.onLeaseGranted(grant.grant(), wiring.nowNanos()));
+            job.applyAndWake(state -> state.onLeaseGranted(grant.grant(), wiring.nowNanos()));
             return;
         }
         if (job != null) {
-            job.change(BundleJob::end);
+            job.applyAndWake(BundleJob::end);
         }
         if (grant.mayDownloadParts().orElse(true)) {
             wiring.group().runOnLoop(() -> fetches.offerCached(grant.key(), grant.grant()));
@@ -188,7 +188,7 @@ public final class Bundles {
     }
 
     /** If the key is a bundle's, starts unpacking the arriving copy and schedules its eviction. On the event loop. */
-    void transferStarted(String key, SharedCopy copy) {
+    void onIncomingCopy(String key, SharedCopy copy) {
         Optional.ofNullable(jobsByBundleKey.get(key)).ifPresent(job -> job.receive(copy));
         if (Bundle.isBundleKey(key)) {
             Runnable evict = () -> fetches.requests().evict(key);
@@ -199,7 +199,7 @@ public final class Bundles {
 
     /** Ends all jobs, because this node has left the group. */
     void close() {
-        jobsByPartKey.values().forEach(job -> job.change(BundleJob::end));
+        jobsByPartKey.values().forEach(job -> job.applyAndWake(BundleJob::end));
     }
 
     private boolean isCached(Bundle.Part part) {
@@ -268,7 +268,7 @@ public final class Bundles {
             return answer;
         }
 
-        synchronized void change(Consumer<BundleJob> input) {
+        synchronized void applyAndWake(Consumer<BundleJob> input) {
             applyInput(current -> {
                 input.accept(current);
                 return true;
@@ -294,7 +294,7 @@ public final class Bundles {
                 return List.of();
             });
             if (key.isEmpty() || jobsByBundleKey.size() >= JOBS_MAX || jobsByBundleKey.putIfAbsent(key, this) != null) {
-                change(BundleJob::end);
+                applyAndWake(BundleJob::end);
                 return;
             }
             // Forget any earlier transfer of this bundle; otherwise it would not start again on this node.
@@ -320,7 +320,7 @@ public final class Bundles {
             if (state.onBundleAvailable(wiring.nowNanos())) {
                 notifyAll();
                 if (!resources.downloadPool().offer(() -> unpack(copy))) {
-                    change(BundleJob::end);
+                    applyAndWake(BundleJob::end);
                 }
             }
         }
@@ -331,12 +331,12 @@ public final class Bundles {
                     byte[] content = new byte[part.bytes()];
                     boolean isStored = stream.readNBytes(content, 0, content.length) == content.length
                             && cachePart(part, content, From.GROUP);
-                    change(current -> current.onPartFinished(part.key(), isStored, wiring.nowNanos()));
+                    applyAndWake(current -> current.onPartFinished(part.key(), isStored, wiring.nowNanos()));
                 }
             } catch (IOException e) {
                 LOG.debug("the rest of a bundle is left to ordinary downloads", e);
             } finally {
-                change(BundleJob::end);
+                applyAndWake(BundleJob::end);
             }
         }
 

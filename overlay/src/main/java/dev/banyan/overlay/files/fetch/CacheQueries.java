@@ -174,7 +174,7 @@ final class CacheQueries {
     }
 
     /** Completes the open query, if any, with the copy that will receive the content from a transfer. */
-    void transferStarted(String key, SharedCopy content) {
+    void onIncomingCopy(String key, SharedCopy content) {
         CompletableFuture<Optional<SharedCopy>> answer = openQueries.remove(key);
         if (answer != null) {
             answer.complete(Optional.of(content));

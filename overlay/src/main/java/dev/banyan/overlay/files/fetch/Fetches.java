@@ -432,8 +432,8 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         PendingFetch pending =
                 new PendingFetch(name, new IncomingCopy(requireCache(), key, bytes, this::applyLaterIfTracked));
         pendingByName.put(StoredName.of(key), pending);
-        queries.transferStarted(key, pending.copy);
-        bundles.transferStarted(key, pending.copy);
+        queries.onIncomingCopy(key, pending.copy);
+        bundles.onIncomingCopy(key, pending.copy);
         return pending;
     }
 
@@ -541,7 +541,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     /** Announces the content from a download thread. A query's {@link UnsizedDownload}, if any, runs first. */
     private void serveCached(FetchEffect.ServeCached effect) {
-        Runnable offer = () -> resources.contentCache().ifPresent(store -> serve(store, effect));
+        Runnable offer = () -> resources.contentCache().ifPresent(cache -> openAndAnnounce(cache, effect));
         if (!queries.startDownload(effect.key(), resources.downloadPool(), offer)) {
             resources.downloadPool().offer(offer);
         }
@@ -572,11 +572,11 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     /** Announces content that this node has, or declines the lease if the content cannot be opened. Blocks. */
-    private void serve(ContentCache store, FetchEffect.ServeCached effect) {
+    private void openAndAnnounce(ContentCache cache, FetchEffect.ServeCached effect) {
         String key = effect.key();
         SourceContent file;
         try {
-            file = open(store, key);
+            file = open(cache, key);
         } catch (StoreException e) {
             LOG.debug("{} is no longer cached", key, e);
             wiring.tellCoordinatorLater((coordinator, now) -> coordinator.declineLease(now, key, effect.leaseEpoch()));
@@ -590,18 +590,18 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         offerPatchesThen(header, 0, () -> announce(key, header, file));
     }
 
-    private SourceContent open(ContentCache store, String key) throws StoreException {
-        Optional<Bundle> bundle = Bundle.parse(key).filter(found -> BundleContent.isCached(store, found));
+    private SourceContent open(ContentCache cache, String key) throws StoreException {
+        Optional<Bundle> bundle = Bundle.parse(key).filter(found -> BundleContent.isCached(cache, found));
         if (bundle.isPresent()) {
-            return new BundleContent(store, bundle.get(), () -> evicted(key));
+            return new BundleContent(cache, bundle.get(), () -> evicted(key));
         }
         Optional<StoredBlob> blob =
-                store.has(key) ? Optional.empty() : resources.blobs().find(key, false);
+                cache.has(key) ? Optional.empty() : resources.blobs().find(key, false);
         if (blob.isPresent()) {
             return blob.get().open(() -> evicted(key));
         }
-        Optional<CachedFile> output = store.has(key) ? Optional.empty() : outputs.find(key);
-        return output.isPresent() ? output.get() : store.open(key, () -> evicted(key));
+        Optional<CachedFile> output = cache.has(key) ? Optional.empty() : outputs.find(key);
+        return output.isPresent() ? output.get() : cache.open(key, () -> evicted(key));
     }
 
     private void announce(String key, TransferHeader header, SourceContent file) {

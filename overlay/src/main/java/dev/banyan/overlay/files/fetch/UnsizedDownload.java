@@ -39,7 +39,7 @@ final class UnsizedDownload {
     private final OriginContent content;
     private final FetchResources resources;
     private final FetchRequests requests;
-    private volatile Optional<InputStream> connection = Optional.empty();
+    private volatile Optional<InputStream> responseBody = Optional.empty();
     private volatile long receivedBytes;
     private volatile boolean cancelled;
     private volatile boolean succeeded;
@@ -55,27 +55,27 @@ final class UnsizedDownload {
     /** Stores the content, or an empty entry on failure. Stores nothing, and throws, if cancelled. Blocking. */
     void run() throws IOException {
         lastDataNanos = System.nanoTime();
-        ContentCache store = requests.requireCache();
+        ContentCache cache = requests.requireCache();
         try {
-            store.add(key, this::downloadTo);
+            cache.add(key, this::downloadTo);
             succeeded = true;
         } catch (IOException e) {
             if (cancelled) {
                 throw e;
             }
             LOG.warn("cannot share {}: {}", content.request(), e.getMessage());
-            store.writeLabel(key, content.request().name());
-            store.add(key, _ -> {});
+            cache.writeLabel(key, content.request().name());
+            cache.add(key, _ -> {});
         } finally {
             if (!requests.isInUse(key)) {
-                store.space().release(key);
+                cache.space().release(key);
             }
         }
     }
 
     private void downloadTo(Path file) throws IOException {
         OriginClient.ContentAndBody response = resources.origin().get(content.request());
-        connection = response.body();
+        responseBody = response.body();
         Optional<String> digest = content.request().digest();
         try (DigestInputStream body = new DigestInputStream(response.body().orElseThrow(), Sha256.create());
                 OutputStream out = Files.newOutputStream(file)) {
@@ -117,15 +117,15 @@ final class UnsizedDownload {
     }
 
     /** Returns whether the entry records a failed download. Blocking. */
-    static boolean hasFailed(ContentCache store, String key) {
+    static boolean hasFailed(ContentCache cache, String key) {
         return key.startsWith(CacheKeys.UNSIZED_PREFIX)
-                && store.find(key).filter(entry -> entry.bytes() == 0).isPresent();
+                && cache.find(key).filter(entry -> entry.bytes() == 0).isPresent();
     }
 
     /** Returns whether the entry records a failure that is older than {@link #FAILURE_RETENTION}, which can happen after a restart. Blocking. */
-    static boolean hasExpiredFailure(ContentCache store, String key) {
-        return hasFailed(store, key)
-                && System.currentTimeMillis() - store.path(key).toFile().lastModified() > FAILURE_RETENTION.toMillis();
+    static boolean hasExpiredFailure(ContentCache cache, String key) {
+        return hasFailed(cache, key)
+                && System.currentTimeMillis() - cache.path(key).toFile().lastModified() > FAILURE_RETENTION.toMillis();
     }
 
     /** Returns false if the origin has stalled, so that another member should try. Any thread. */
@@ -167,6 +167,6 @@ final class UnsizedDownload {
     /** Stops the download. Any thread; never blocks. */
     void cancel() {
         cancelled = true;
-        connection.ifPresent(body -> resources.downloadPool().offer(() -> OriginClient.close(body)));
+        responseBody.ifPresent(body -> resources.downloadPool().offer(() -> OriginClient.close(body)));
     }
 }

@@ -119,14 +119,14 @@ public final class Hooks implements AutoCloseable {
     /**
      * Runs the hook for a deployment's current version, unless that run has a recorded result. Blocks briefly.
      *
-     * @param runId identifies the run across restarts
+     * @param deploymentRunId identifies the run across restarts
      * @param content the directory or file to which the target path points
      * @param listener as for {@link #run}
      */
-    public void runDeployed(String runId, Invocation invocation, Path content, Consumer<HookRun> listener)
+    public void runDeployed(String deploymentRunId, Invocation invocation, Path content, Consumer<HookRun> listener)
             throws IOException {
         HookRecord record = HookRecord.pending(
-                HookRecord.DEPLOYMENT_PREFIX + runId,
+                HookRecord.DEPLOYMENT_PREFIX + deploymentRunId,
                 invocation.source,
                 invocation.target,
                 content,

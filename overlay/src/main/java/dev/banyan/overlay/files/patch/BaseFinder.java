@@ -41,9 +41,9 @@ record BaseFinder(Patches.Wiring wiring) {
     }
 
     /** Adds a file, or a directory's newest version; several versions if it has the same name as the new one. */
-    private static void collect(Path path, boolean isNamesake, List<Base> found) {
+    private static void collect(Path path, boolean hasSameName, List<Base> found) {
         if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-            fingerprintedBase(Base.fileOpener(path), isNamesake).ifPresent(found::add);
+            fingerprintedBase(Base.fileOpener(path), hasSameName).ifPresent(found::add);
             return;
         }
         try {
@@ -51,18 +51,18 @@ record BaseFinder(Patches.Wiring wiring) {
                     .all().stream()
                             .sorted(Comparator.comparingInt(StoredVersion::number)
                                     .reversed())
-                            .limit(isNamesake ? VERSIONS_MAX : 1)
+                            .limit(hasSameName ? VERSIONS_MAX : 1)
                             .forEach(version -> fingerprintedBase(
-                                            () -> version.openIgnoringTimes(FileOpener.SYSTEM), isNamesake)
+                                            () -> version.openIgnoringTimes(FileOpener.SYSTEM), hasSameName)
                                     .ifPresent(found::add));
         } catch (IOException e) {
             LOG.debug("cannot list the versions of {}", path, e);
         }
     }
 
-    private static Optional<Base> fingerprintedBase(Base.Opener opener, boolean isNamesake) {
+    private static Optional<Base> fingerprintedBase(Base.Opener opener, boolean hasSameName) {
         try (SourceContent content = opener.open()) {
-            return Optional.of(new Base(Base.fingerprint(content), isNamesake, opener));
+            return Optional.of(new Base(Base.fingerprint(content), hasSameName, opener));
         } catch (IOException e) {
             LOG.debug("a version is unusable as a base", e);
             return Optional.empty();
@@ -71,7 +71,7 @@ record BaseFinder(Patches.Wiring wiring) {
 
     /** The cache entry of a key. Marks the entry as recently used, so that caching the new version does not evict it. */
     Optional<Base> findCached(String key) {
-        return wiring.cache().get().flatMap(store -> store.find(key)).map(_ -> forCacheKey(key));
+        return wiring.cache().get().flatMap(cache -> cache.find(key)).map(_ -> forCacheKey(key));
     }
 
     /** The base for a key's cache entry, which need not exist yet. Does not block. */

@@ -295,7 +295,7 @@ final class PatchMaker {
         Job job = jobs.remove(id);
         if (job != null) {
             job.transferEnded = true;
-            if (!isReusable(job.header)) {
+            if (!hasReusablePatches(job.header)) {
                 job.chosenPatchKeys.stream()
                         .flatMap(key -> Stream.ofNullable(patchTransfers.remove(key)))
                         .forEach(patch -> wiring.transfers()
@@ -320,13 +320,14 @@ final class PatchMaker {
     }
 
     private static String keyOf(TransferHeader header, Base base) {
-        String target =
-                isReusable(header) ? header.partialCopyKey() : header.id().toString();
+        String target = hasReusablePatches(header)
+                ? header.partialCopyKey()
+                : header.id().toString();
         return PatchHandler.KEY_PREFIX + Sha256.hex(header.source() + " " + target + " " + base.id());
     }
 
     /** Whether the header identifies the content, so that later transfers of it can use the same patch. */
-    private static boolean isReusable(TransferHeader header) {
+    private static boolean hasReusablePatches(TransferHeader header) {
         return header.isOpen() || header.kind().isSupply();
     }
 }

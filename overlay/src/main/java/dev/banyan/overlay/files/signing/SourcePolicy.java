@@ -88,24 +88,26 @@ public final class SourcePolicy {
     /**
      * The parts of an outgoing transfer that {@link #keepSigned} needs.
      *
-     * @param presigned present if this node is passing on a stored version that arrived signed
+     * @param originalSignature present if this node is passing on a stored version that arrived signed
      * @param publish sends a signature to the recipients; called on any thread
      * @param ended completes when the transfer needs no further signature
      */
     public record Outgoing(
-            Optional<TransferSignature> presigned, Consumer<TransferSignature> publish, CompletionStage<?> ended) {}
+            Optional<TransferSignature> originalSignature,
+            Consumer<TransferSignature> publish,
+            CompletionStage<?> ended) {}
 
     /** Publishes the signature of a transfer of this node, and a new signature whenever this node moves to another CA. */
     public void keepSigned(String group, TransferHeader finalHeader, byte[] digest, Outgoing transfer) {
-        Optional<TransferSignature> first = transfer.presigned().or(() -> sign(group, finalHeader, digest));
+        Optional<TransferSignature> first = transfer.originalSignature().or(() -> sign(group, finalHeader, digest));
         first.ifPresent(transfer.publish());
         if (first.isPresent()
                 && tls.isPresent()
-                && transfer.presigned()
+                && transfer.originalSignature()
                         .filter(stored -> !mayRenew(stored, tls.get().trust()))
                         .isEmpty()) {
             NodeTls ownTls = tls.get();
-            byte[] statement = transfer.presigned().isPresent()
+            byte[] statement = transfer.originalSignature().isPresent()
                     ? statement(group, finalHeader, digest, ownTls.signer())
                     : first.get().statement();
             SignatureRenewal renewal = new SignatureRenewal(ownTls, statement, first.get(), transfer.publish());
@@ -205,7 +207,7 @@ public final class SourcePolicy {
          * Verifies the signature of a rollback, which has no content. Call after {@link #whenReady} has completed.
          * Blocks briefly.
          */
-        public boolean isAuthentic() {
+        public boolean isRollbackAuthentic() {
             try {
                 verify(header, new byte[0]);
                 return true;

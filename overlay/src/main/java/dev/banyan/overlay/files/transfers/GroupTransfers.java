@@ -317,7 +317,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             return TransferRunner.stream(runnerWiring, core, stream);
         }
         return listener.handler.createRunner(new KindHandler.Start(
-                runnerWiring, core, content, listener.completion, listener.settled, listener.verification));
+                runnerWiring, core, content, listener.completion, listener.receptionEnded, listener.verification));
     }
 
     private void applyRollbackLocally(OutgoingTransfer transfer) {
@@ -451,9 +451,9 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         private final CpuWait cpuWait = new CpuWait();
         private final ReceiveCompletion completion;
         private final Optional<SourcePolicy.Verification> verification;
-        private final Optional<TransferSignature> presigned;
+        private final Optional<TransferSignature> originalSignature;
         /** Completes with empty when this node has the file, or else with the reason for the failure. */
-        private final CompletableFuture<Optional<String>> settled = new CompletableFuture<>();
+        private final CompletableFuture<Optional<String>> receptionEnded = new CompletableFuture<>();
         /** Completes when the runner has released its resources. */
         private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -467,7 +467,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             this.verification = header.allowsOnlyRelaying(self) || handler.isAuthorisedByRecord()
                     ? Optional.empty()
                     : wiring.sources().verification(group.name(), header, completion::isRepeat);
-            this.presigned = Optional.ofNullable(sending.get(id))
+            this.originalSignature = Optional.ofNullable(sending.get(id))
                     .flatMap(send -> send.transfer().originalSignature());
         }
 
@@ -483,7 +483,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         @Override
         public void contentDigestKnown(TransferHeader exactHeader, byte[] digest) {
             SourcePolicy.Outgoing outgoing = new SourcePolicy.Outgoing(
-                    presigned,
+                    originalSignature,
                     signature -> wiring.tellCoordinatorLater(
                             (coordinator, now) -> coordinator.distributeSignature(now, id, signature)),
                     closed);
@@ -519,11 +519,11 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
 
         @Override
-        public void beforeCommit(Path target, Path staged, boolean wasThere) throws StoreException {
+        public void beforeCommit(Path target, Path staged, boolean isContentUnchanged) throws StoreException {
             verification
                     .flatMap(SourcePolicy.Verification::releaseSignature)
                     .ifPresent(signature -> ReleaseSignature.write(staged, signature));
-            completion.beforeFileCommit(target, staged, wasThere);
+            completion.beforeFileCommit(target, staged, isContentUnchanged);
         }
 
         @Override
@@ -537,7 +537,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                 supplierLinksWanted();
             }
             if (state.isFinal()) {
-                settled.complete(
+                receptionEnded.complete(
                         state instanceof MemberState.Failed failed ? Optional.of(failed.reason()) : Optional.empty());
             }
         }
@@ -617,7 +617,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             completion.transferEnded();
             closed.complete(null);
             completion.offerEnded();
-            settled.complete(Optional.of("the transfer from " + id.source() + " ended early"));
+            receptionEnded.complete(Optional.of("the transfer from " + id.source() + " ended early"));
             group.runOnLoop(() -> {
                 Run run = running.get(id);
                 // A later run of the same transfer may have replaced this one.

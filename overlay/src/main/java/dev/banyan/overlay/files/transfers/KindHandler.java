@@ -18,7 +18,7 @@ interface KindHandler {
      * The inputs for creating a {@link TransferRunner}.
      *
      * @param content the whole file, if it arrived in the announcement
-     * @param settled completes with empty when this node has the file, or else with the reason for the failure
+     * @param receptionEnded completes with empty when this node has the file, or else with the reason for the failure
      * @param verification empty unless this node requires a signature
      */
     record Start(
@@ -26,7 +26,7 @@ interface KindHandler {
             TransferCore core,
             Optional<InlineContent> content,
             ReceiveCompletion completion,
-            CompletableFuture<Optional<String>> settled,
+            CompletableFuture<Optional<String>> receptionEnded,
             Optional<SourcePolicy.Verification> verification) {}
 
     /** Creates the runner of a transfer whose content this node does not have yet. */

@@ -159,8 +159,8 @@ record KindHandlers(
                 return TransferRunner.relayFromMemory(
                         start.wiring(), start.core(), "this member has not requested that version");
             }
-            start.completion().requireContentId(arrival.get().contentId());
-            var _ = start.settled().thenAccept(arrival.get().ended());
+            start.completion().setRequiredContentId(arrival.get().contentId());
+            var _ = start.receptionEnded().thenAccept(arrival.get().ended());
             return super.receive(start, path);
         }
 
@@ -177,7 +177,7 @@ record KindHandlers(
         TransferRunner receive(Start start, Path path) {
             // A forged rollback must not make this member download anything.
             CompletableFuture<Boolean> isAuthentic = start.verification()
-                    .map(check -> check.whenReady().thenApplyAsync(_ -> check.isAuthentic(), Callbacks.POOL))
+                    .map(check -> check.whenReady().thenApplyAsync(_ -> check.isRollbackAuthentic(), Callbacks.POOL))
                     .orElseGet(() -> CompletableFuture.completedFuture(true));
             return receiveAfter(
                     isAuthentic.thenCompose(authentic -> authentic

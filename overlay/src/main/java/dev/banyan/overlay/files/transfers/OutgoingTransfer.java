@@ -201,8 +201,8 @@ public final class OutgoingTransfer implements Transfer {
     }
 
     /** Call before the transfer begins. */
-    void markAsRollback(SentRollback known) {
-        rollback = Optional.of(known);
+    void markAsRollback(SentRollback sentRollback) {
+        rollback = Optional.of(sentRollback);
     }
 
     /** Sets the original source's signature, to be sent instead of this node's. Call before the transfer begins. */

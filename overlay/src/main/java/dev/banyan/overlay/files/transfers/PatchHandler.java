@@ -35,7 +35,7 @@ public interface PatchHandler {
         void offerForSend(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond);
 
         /** Offers patches for a transfer of a stored version of the directory at this path. */
-        void offerForSupply(TransferHeader header, SourceContent content, Path name);
+        void offerForSupply(TransferHeader header, SourceContent content, Path directory);
 
         /**
          * Offers patches for downloaded content.
@@ -66,7 +66,7 @@ public interface PatchHandler {
     ContentSink openSink(TransferHeader header);
 
     /** Creates the runner that receives and relays a transfer that carries a patch. */
-    TransferRunner receive(TransferRunner.Wiring parts, TransferCore core);
+    TransferRunner receive(TransferRunner.Wiring runnerWiring, TransferCore core);
 
     /** Called for every transfer whose rate limit changes. */
     void rateLimitChanged(TransferId id, long bitsPerSecond);

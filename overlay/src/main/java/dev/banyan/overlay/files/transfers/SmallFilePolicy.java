@@ -43,7 +43,7 @@ final class SmallFilePolicy {
     }
 
     /** Whether no recent transfer has shown the LAN to be slow. */
-    boolean isLanFast() {
+    boolean isNotKnownToBeSlow() {
         return nanoClock.getAsLong() - slowUntilNanos >= 0;
     }
 

@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 /**
  * The status of one transfer; immutable.
  *
- * @param source whether this node is the source
+ * @param isSource whether this node is the source
  * @param directory the receive directory, if any; empty on the source, and for downloads, patches and supplies
  * @param snapshot the runner's latest snapshot; empty before the first
  * @param results the recipients' results, on the source; empty before the first
@@ -26,7 +26,7 @@ import java.util.function.ToLongFunction;
  */
 record TransferEntry(
         TransferHeader header,
-        boolean source,
+        boolean isSource,
         Optional<Path> directory,
         Stage stage,
         Optional<TransferSnapshot> snapshot,
@@ -36,10 +36,10 @@ record TransferEntry(
     /** @param localOutcome the outcome on this node; empty if it is undecided or the recipients' results decide it */
     record Stage(State state, String detail, Optional<Outcome> localOutcome) {}
 
-    static TransferEntry begun(TransferHeader header, boolean source, Optional<Path> directory) {
-        Stage first = new Stage(source ? State.SENDING : State.RECEIVING, "", Optional.empty());
+    static TransferEntry begun(TransferHeader header, boolean isSource, Optional<Path> directory) {
+        Stage first = new Stage(isSource ? State.SENDING : State.RECEIVING, "", Optional.empty());
         return new TransferEntry(
-                header, source, directory, first, Optional.empty(), Optional.empty(), 0, Optional.empty());
+                header, isSource, directory, first, Optional.empty(), Optional.empty(), 0, Optional.empty());
     }
 
     State state() {
@@ -48,26 +48,26 @@ record TransferEntry(
 
     TransferEntry with(TransferSnapshot newest) {
         return new TransferEntry(
-                header, source, directory, stage, Optional.of(newest), results, limitBitsPerSecond, hook);
+                header, isSource, directory, stage, Optional.of(newest), results, limitBitsPerSecond, hook);
     }
 
     TransferEntry with(TransferOutcome newest) {
         return new TransferEntry(
-                header, source, directory, stage, snapshot, Optional.of(newest), limitBitsPerSecond, hook);
+                header, isSource, directory, stage, snapshot, Optional.of(newest), limitBitsPerSecond, hook);
     }
 
     TransferEntry with(HookRun newest) {
         return new TransferEntry(
-                header, source, directory, stage, snapshot, results, limitBitsPerSecond, Optional.of(newest));
+                header, isSource, directory, stage, snapshot, results, limitBitsPerSecond, Optional.of(newest));
     }
 
     TransferEntry withLimit(long bitsPerSecond) {
-        return new TransferEntry(header, source, directory, stage, snapshot, results, bitsPerSecond, hook);
+        return new TransferEntry(header, isSource, directory, stage, snapshot, results, bitsPerSecond, hook);
     }
 
     /** The entry after this node has obtained the whole file or, as the source, the results of all recipients. */
     TransferEntry completed() {
-        Optional<Outcome> outcomeHere = source ? Optional.empty() : Optional.of(Outcome.COMPLETE);
+        Optional<Outcome> outcomeHere = isSource ? Optional.empty() : Optional.of(Outcome.COMPLETE);
         return withStage(State.COMPLETE, "", outcomeHere);
     }
 
@@ -86,7 +86,7 @@ record TransferEntry(
 
     private TransferEntry withStage(State state, String detail, Optional<Outcome> localOutcome) {
         Stage next = new Stage(state, detail, localOutcome);
-        return new TransferEntry(header, source, directory, next, snapshot, results, limitBitsPerSecond, hook);
+        return new TransferEntry(header, isSource, directory, next, snapshot, results, limitBitsPerSecond, hook);
     }
 
     boolean isOver() {
@@ -119,7 +119,7 @@ record TransferEntry(
 
     /** The bytes that this node did not have to download; empty on the source, or if the transfer has no content. */
     Optional<SavedBytes> saved() {
-        return source || !hasContent(header)
+        return isSource || !hasContent(header)
                 ? Optional.empty()
                 : Optional.of(snapshot.map(TransferSnapshot::saved).orElse(SavedBytes.NONE));
     }
@@ -135,7 +135,7 @@ record TransferEntry(
     }
 
     TransferStatus status() {
-        boolean whole = source || stage.localOutcome.equals(Optional.of(Outcome.COMPLETE));
+        boolean whole = isSource || stage.localOutcome.equals(Optional.of(Outcome.COMPLETE));
         long sent = counter(TransferSnapshot::sentBytes);
         return new TransferStatus(
                 header.id().toString(),

@@ -108,7 +108,7 @@ public final class TransferFactory {
 
     /** Whether this node has no limit on its sending, and its uplink is not known to be slow. */
     boolean isSendingUnrestricted() {
-        return sourceLimit.rate() == 0 && links.upLimitBitsPerSecond() == 0 && smallFiles.isLanFast();
+        return sourceLimit.rate() == 0 && links.upLimitBitsPerSecond() == 0 && smallFiles.isNotKnownToBeSlow();
     }
 
     SmallFilePolicy smallFiles() {

@@ -94,7 +94,7 @@ public final class TransferHistory {
     }
 
     /** The listener gets each verified file that is new or changed under its name, on any thread; it must not block. */
-    public void onReceived(Consumer<ReceivedFile> listener) {
+    public void onNewOrChangedFile(Consumer<ReceivedFile> listener) {
         fileListeners.add(listener);
     }
 
@@ -192,14 +192,14 @@ public final class TransferHistory {
     }
 
     /** Lists a transfer that has started or restarted on this node. */
-    synchronized void started(TransferHeader header, boolean source, Optional<Path> directory) {
+    synchronized void started(TransferHeader header, boolean isSource, Optional<Path> directory) {
         interrupted.remove(header.id());
         TransferEntry known = entries.get(header.id());
-        if (known != null && known.source() && !source) {
+        if (known != null && known.isSource() && !isSource) {
             // This node was its source before an internal error, and now only relays it.
             return;
         }
-        entries.put(header.id(), TransferEntry.begun(header, source, directory));
+        entries.put(header.id(), TransferEntry.begun(header, isSource, directory));
         activity.recordProgress(header.id());
         trimEnded();
     }
@@ -248,7 +248,7 @@ public final class TransferHistory {
         }
         if (state instanceof MemberState.Failed failed) {
             change(id, current -> current.failed(failed.reason()));
-        } else if (state instanceof MemberState.Verified && !entry.source()) {
+        } else if (state instanceof MemberState.Verified && !entry.isSource()) {
             change(id, TransferEntry::completed);
             if (entry.state() != TransferStatus.State.COMPLETE) {
                 entry.directory().ifPresent(directory -> notifyReceived(entry, directory, unchanged));
@@ -294,7 +294,7 @@ public final class TransferHistory {
     public synchronized void sessionFailed(String reason) {
         endUnresumedTransfers();
         for (TransferEntry entry : List.copyOf(entries.values())) {
-            if (entry.source()) {
+            if (entry.isSource()) {
                 ended(entry.header().id(), reason);
             } else if (!entry.isOver()) {
                 interrupted.add(entry.header().id());
@@ -316,7 +316,7 @@ public final class TransferHistory {
         entries.put(id, after);
         activity.onTransferChanged(before, after);
         if (before.outcome().isEmpty() && after.outcome().isPresent()) {
-            outcomes.count(after.source(), after.outcome().get());
+            outcomes.count(after.isSource(), after.outcome().get());
             TransferStatus status = after.status();
             traces.endSpan(id, status);
             endListeners.forEach(listener -> listener.accept(status));

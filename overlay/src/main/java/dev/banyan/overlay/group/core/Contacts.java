@@ -46,7 +46,7 @@ final class Contacts {
     private long recentUntilNanos = Long.MIN_VALUE;
     private boolean edgeKnown;
     private boolean seedAnswered;
-    private boolean root;
+    private boolean selfIsRoot;
     private List<NodeId> members = List.of();
     /** The last result of {@link #update}: {@link #members}, followed by the members that the root polls. */
     private List<NodeId> published = List.of();
@@ -106,7 +106,7 @@ final class Contacts {
     private void tableChanged(boolean sampleChanged, long nowNanos) {
         boolean firstEdge = !edgeKnown && table.hasSeenEdge();
         edgeKnown |= firstEdge;
-        if (sampleChanged || firstEdge || root) {
+        if (sampleChanged || firstEdge || selfIsRoot) {
             updateSoon(nowNanos);
         }
     }
@@ -118,7 +118,7 @@ final class Contacts {
     }
 
     void rootChanged(boolean isRoot, long nowNanos) {
-        root = isRoot;
+        selfIsRoot = isRoot;
         updateSoon(nowNanos);
     }
 
@@ -136,7 +136,7 @@ final class Contacts {
 
     /** Returns the time at which {@link #update} is due. */
     long nextWakeNanos() {
-        return root && edgeKnown
+        return selfIsRoot && edgeKnown
                 ? Math.min(
                         updateDueNanos,
                         Math.min(
@@ -150,7 +150,7 @@ final class Contacts {
         updateDueNanos = TreeProtocol.NEVER;
         List<NodeId> derived = edgeKnown ? sampleContacts() : clusterList();
         Set<NodeId> all = new LinkedHashSet<>(derived);
-        if (root && edgeKnown) {
+        if (selfIsRoot && edgeKnown) {
             appendOutsiders(all, nowNanos);
         }
         List<NodeId> next = List.copyOf(all);
@@ -171,9 +171,9 @@ final class Contacts {
 
     private List<NodeId> sampleContacts() {
         ContactSample sample = new ContactSample(self);
-        table.candidates().forEach(sample::offer);
+        table.sampledMembers().forEach(sample::offer);
         List<NodeId> natContacts = table.natContacts();
-        if (!root && attachment.isAttached() && !(sample.members().isEmpty() && natContacts.isEmpty())) {
+        if (!selfIsRoot && attachment.isAttached() && !(sample.members().isEmpty() && natContacts.isEmpty())) {
             introductions.clear();
         }
         // Skip core nodes that the table marks as departed: the root notices a failure long before the cluster does,
@@ -182,7 +182,7 @@ final class Contacts {
         TreeSet<NodeId> all = new TreeSet<>(ContactSample.BY_AGE);
         all.addAll(sample.contacts());
         all.addAll(natContacts);
-        if (!root && !introductions.isEmpty()) {
+        if (!selfIsRoot && !introductions.isEmpty()) {
             // The introduced members get a separate sample, so that dead members in the table cannot displace them.
             ContactSample introduced = new ContactSample(self);
             introductions.latestFirst().forEach(introduced::offer);
@@ -209,7 +209,7 @@ final class Contacts {
 
     /** The members that a root expects in its tree, including itself. On a root with edge nodes, this reads the whole table. */
     List<NodeId> expectedMembers() {
-        if (!edgeKnown || !root) {
+        if (!edgeKnown || !selfIsRoot) {
             return clusterList();
         }
         Set<NodeId> expected = new LinkedHashSet<>(clusterList());

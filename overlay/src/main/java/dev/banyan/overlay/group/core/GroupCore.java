@@ -745,7 +745,7 @@ public final class GroupCore {
             transferEffects.execute(effect);
         }
         coordinatorWakeNanos = coordinator.nextWakeNanos();
-        postponeParentChanges();
+        postponeOrResumeParentChanges();
     }
 
     void tellStreamsIfCreated(LiveFeed.Call input) {
@@ -763,7 +763,7 @@ public final class GroupCore {
     }
 
     /** Postpones optional changes of parent during a transfer, because they delay the whole subtree and duplicate data. */
-    private void postponeParentChanges() {
+    private void postponeOrResumeParentChanges() {
         boolean postpone = coordinator.isUnderWay();
         if (postpone != parentChangesPostponed) {
             parentChangesPostponed = postpone;

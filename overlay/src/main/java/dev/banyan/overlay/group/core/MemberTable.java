@@ -102,7 +102,7 @@ final class MemberTable {
     }
 
     /** The sampled live members that can be contacts, except those behind NAT; see {@link ContactSample#members}. */
-    Collection<NodeId> candidates() {
+    Collection<NodeId> sampledMembers() {
         rebuildSamplesIfStale();
         return sample.members();
     }

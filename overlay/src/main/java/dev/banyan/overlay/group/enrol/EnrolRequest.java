@@ -80,7 +80,7 @@ public record EnrolRequest(
                 name,
                 key,
                 token.id(),
-                token.credential(),
+                token.secretAndProof(),
                 List.of(),
                 declaration);
     }

@@ -42,9 +42,9 @@ import org.slf4j.LoggerFactory;
 public record IdentityDirectory(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityDirectory.class);
     private static final int FORMAT = 1;
-    private static final String DEPLOYERS = "deployers.conf";
-    private static final String ADDRESS = "address.conf";
-    private static final String PROXY = "proxy.conf";
+    private static final String DEPLOYERS_FILE = "deployers.conf";
+    private static final String ADDRESS_FILE = "address.conf";
+    private static final String PROXY_FILE = "proxy.conf";
 
     /**
      * The host that {@code init} or {@code join} has written to the configuration.
@@ -173,7 +173,7 @@ public record IdentityDirectory(Path path) {
                 path,
                 List.of(
                         configFile("enrolment.conf", settings),
-                        configFile(DEPLOYERS, Map.of("from", granted.deployers())),
+                        configFile(DEPLOYERS_FILE, Map.of("from", granted.deployers())),
                         Content.of(files().trusted(), granted.trusted()),
                         Content.of(files().certificate(), granted.chain())));
     }
@@ -197,12 +197,12 @@ public record IdentityDirectory(Path path) {
 
     /** The recorded address; empty if the node joined by itself with a configured token, or predates this record. */
     public Optional<Address> address() throws IOException {
-        return read(ADDRESS, config -> new Address(config.getString("host"), config.getBoolean("detected")));
+        return read(ADDRESS_FILE, config -> new Address(config.getString("host"), config.getBoolean("detected")));
     }
 
     /** Stores the address that {@link #address} will return. */
     public void storeAddress(Address address) throws IOException {
-        SecretFiles.write(configFile(ADDRESS, Map.of("host", address.host(), "detected", address.detected())));
+        SecretFiles.write(configFile(ADDRESS_FILE, Map.of("host", address.host(), "detected", address.detected())));
     }
 
     /**
@@ -212,7 +212,7 @@ public record IdentityDirectory(Path path) {
      */
     public ProxySettings proxy(List<String> noProxy) throws IOException {
         return read(
-                        PROXY,
+                        PROXY_FILE,
                         config -> ProxySettings.of(
                                 config.getString("url"),
                                 Stream.concat(noProxy.stream(), config.getStringList("no-proxy").stream())
@@ -227,13 +227,13 @@ public record IdentityDirectory(Path path) {
      */
     public void storeProxy(ProxySettings proxySettings, List<String> noProxy) throws IOException {
         if (proxySettings.proxy().isEmpty()) {
-            AtomicFile.at(path.resolve(PROXY)).delete();
+            AtomicFile.at(path.resolve(PROXY_FILE)).delete();
             return;
         }
         List<String> patterns = new ArrayList<>(proxySettings.noProxy().patterns());
         patterns.removeAll(new HostPatterns(noProxy).patterns());
-        Content rendered =
-                configFile(PROXY, Map.of("url", proxySettings.proxy().get().urlWithPassword(), "no-proxy", patterns));
+        Content rendered = configFile(
+                PROXY_FILE, Map.of("url", proxySettings.proxy().get().urlWithPassword(), "no-proxy", patterns));
         SecretFiles.write(Content.secret(rendered.file(), rendered.text()));
     }
 
@@ -285,7 +285,7 @@ public record IdentityDirectory(Path path) {
             }
             return Optional.of(reader.apply(config.withoutPath("format")));
         } catch (CharacterCodingException | ConfigException | IllegalArgumentException e) {
-            if (name.equals(PROXY)) {
+            if (name.equals(PROXY_FILE)) {
                 // A syntax error may quote the password.
                 throw new IOException(file + " is damaged; delete it, and repeat 'banyan join' with --proxy");
             }
@@ -308,6 +308,6 @@ public record IdentityDirectory(Path path) {
                 banyan.has("deploy.from") || !banyan.texts("receive.hook-from").isEmpty();
         return hasOwnPolicy
                 ? List.of()
-                : read(DEPLOYERS, config -> config.getStringList("from")).orElse(List.of());
+                : read(DEPLOYERS_FILE, config -> config.getStringList("from")).orElse(List.of());
     }
 }

@@ -118,7 +118,7 @@ public record JoinToken(String id, String secret, IssuerLocation issuer, String 
     }
 
     /** The secret and the proof, as the issuer receives them. */
-    String credential() {
+    String secretAndProof() {
         return withProofAppended(secret);
     }
 

@@ -71,7 +71,7 @@ public final class LocalMachine {
     /** As {@link #addressToward(List)}, but uses the route to the proxy for peers that are reached through one. */
     public static String addressToward(List<String> peers, ProxySettings proxySettings) {
         return routedAddress(peers, proxySettings)
-                .or(() -> anyAddress().map(NetUtil::toAddressString))
+                .or(() -> anyInterfaceAddress().map(NetUtil::toAddressString))
                 .orElse(LOOPBACK);
     }
 
@@ -107,7 +107,7 @@ public final class LocalMachine {
         }
     }
 
-    private static Optional<InetAddress> anyAddress() {
+    private static Optional<InetAddress> anyInterfaceAddress() {
         try {
             return NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)

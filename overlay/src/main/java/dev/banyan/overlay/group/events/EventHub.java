@@ -50,7 +50,7 @@ public final class EventHub<T> {
     /** Events from the moment of materialization on; completes when the hub is closed. */
     public Source<T, NotUsed> source() {
         return Source.<T>queue(bufferMax).mapMaterializedValue(queue -> {
-            add(queue);
+            addStreamConsumer(queue);
             return NotUsed.getInstance();
         });
     }
@@ -61,16 +61,16 @@ public final class EventHub<T> {
      * @param subject describes the events, for log messages
      */
     public Subscription listen(String subject, Consumer<? super T> listener) {
-        return FeedSubscription.start(subject, this::open, listener);
+        return FeedSubscription.start(subject, this::openListenerBuffer, listener);
     }
 
-    private synchronized Feed<T> open(Runnable wake) {
+    private synchronized Feed<T> openListenerBuffer(Runnable wake) {
         Buffer buffer = new Buffer(wake);
         listenerBuffers.add(buffer);
         return buffer;
     }
 
-    private synchronized void add(BoundedSourceQueue<T> queue) {
+    private synchronized void addStreamConsumer(BoundedSourceQueue<T> queue) {
         if (closed) {
             queue.complete();
         } else {

@@ -24,7 +24,7 @@ public final class GroupEvents {
     private final Journal journal = new Journal(JOURNAL_SIZE);
     private final SlowReceivers slowReceivers;
     private final EventHub<OverlayEvent> hub;
-    private final List<Consumer<OverlayEvent>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<OverlayEvent>> synchronousListeners = new CopyOnWriteArrayList<>();
 
     /** @param bufferSize the number of events that are buffered for each stream or listener */
     public GroupEvents(String self, int bufferSize) {
@@ -40,12 +40,12 @@ public final class GroupEvents {
         journal.add(event);
         slowReceivers.countIfSlow(event);
         hub.publish(event);
-        listeners.forEach(listener -> listener.accept(event));
+        synchronousListeners.forEach(listener -> listener.accept(event));
     }
 
     /** Adds a listener for all later events. It is called on any thread, under a lock, and must not block. */
     public void addSynchronousListener(Consumer<OverlayEvent> listener) {
-        listeners.add(listener);
+        synchronousListeners.add(listener);
     }
 
     /** See {@link dev.banyan.overlay.Group#events}. */

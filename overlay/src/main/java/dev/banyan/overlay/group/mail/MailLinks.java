@@ -253,7 +253,7 @@ final class MailLinks {
             } catch (UnknownKindException e) {
                 link.countIgnoredMessage();
             } catch (IOException e) {
-                link.fail(LinkReason.MALFORMED_FRAME, "mail link of " + link.peer() + ": " + e.getMessage());
+                link.closeWithError(LinkReason.MALFORMED_FRAME, "mail link of " + link.peer() + ": " + e.getMessage());
             }
         }
 

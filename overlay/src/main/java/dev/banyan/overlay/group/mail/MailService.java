@@ -87,7 +87,7 @@ public final class MailService {
         this.wiring = wiring;
         this.links = new MailLinks(wiring.links(), wiring.linksMax(), wiring.nanoClock(), new Incoming());
         this.dialBacks = new DialBacks(wiring.links(), links);
-        this.seedCore = new SeedCore(wiring.start(), new SplittableRandom(), new SeedEffects());
+        this.seedCore = new SeedCore(wiring.start(), new SplittableRandom(), new SeedActions());
         wiring.links().setBehindNat(!seedCore.publicAddress().isEmpty());
         this.seedCoreTimer = new Alarm(links.loop(), wiring.nanoClock(), () -> tellSeedCore(seedCore::tick));
     }
@@ -140,7 +140,7 @@ public final class MailService {
     }
 
     /** See {@link SeedCore#hasRespondingSeed}; never completes if the node's event loops have stopped. */
-    public CompletableFuture<Boolean> hasSeed() {
+    public CompletableFuture<Boolean> hasRespondingSeed() {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         links.later(() -> result.complete(seedCore.hasRespondingSeed()));
         return result;
@@ -281,7 +281,7 @@ public final class MailService {
         };
     }
 
-    private final class SeedEffects implements SeedCore.Actions {
+    private final class SeedActions implements SeedCore.Actions {
         @Override
         public void ask(SeedAddress seed, SeedMessage message) {
             MailCodec.Encoded frame = MailCodec.encode(message);

@@ -76,9 +76,9 @@ public final class ControlChannel implements TreePost {
         }
         long nanos = delayNanos.applyAsLong(mail.to());
         if (nanos == 0) {
-            deliver(mail);
+            sendOverRemoting(mail);
         } else if (!delayTimer.isShutdown()) {
-            delayTimer.schedule(() -> deliver(mail), nanos, TimeUnit.NANOSECONDS);
+            delayTimer.schedule(() -> sendOverRemoting(mail), nanos, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -92,7 +92,7 @@ public final class ControlChannel implements TreePost {
         isCut = true;
     }
 
-    private void deliver(TreeMail mail) {
+    private void sendOverRemoting(TreeMail mail) {
         SystemWithRefs current = activeSystem;
         if (!isCut && current != null) {
             refOf(current, mail.to()).tell(mail);

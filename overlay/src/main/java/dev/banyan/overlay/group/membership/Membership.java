@@ -259,7 +259,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         this.timers = timers;
         timers.startTimerWithFixedDelay(new Tick(), EARLY_TICK_INTERVAL);
         wiring.coreNodes().systemStarted();
-        run(wiring.core().started(now()));
+        executeAll(wiring.core().started(now()));
     }
 
     private <E> void subscribe(Class<E> type, org.apache.pekko.japi.function.Function<E, Command> adapt) {
@@ -281,10 +281,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return newReceiveBuilder()
                 .onMessage(ClusterChanged.class, this::onClusterChanged)
                 .onMessage(FlushChanges.class, _ -> flushChanges())
-                .onMessage(RemovedFromCluster.class, _ -> onRemoved())
+                .onMessage(RemovedFromCluster.class, _ -> onSelfRemoved())
                 .onMessage(Quarantined.class, this::onQuarantined)
                 .onMessage(PeerStopped.class, this::onPeerStopped)
-                .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.state())))
+                .onMessage(PortChecked.class, m -> executeAll(wiring.core().portChecked(now(), m.address(), m.state())))
                 .onMessage(Synchronise.class, _ -> probeUnsynchronisedPeers())
                 .onMessage(Tick.class, _ -> onTick())
                 .onMessage(TreeChanged.class, this::onTreeChanged)
@@ -297,7 +297,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(ReleaseTested.class, m -> onReleaseTested(m.address(), m.outdated()))
                 .onMessage(GroupsAsked.class, this::onGroupsAsked)
                 .onMessage(GroupsTold.class, this::onGroupsTold)
-                .onMessage(Diagnosed.class, m -> run(wiring.core().diagnosed(m.address(), m.obstacle())))
+                .onMessage(Diagnosed.class, m -> executeAll(wiring.core().diagnosed(m.address(), m.obstacle())))
                 .onMessage(HandOver.class, this::onHandOver)
                 .build();
     }
@@ -306,7 +306,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return wiring.nanoClock().getAsLong();
     }
 
-    private Behavior<Command> run(List<MembershipEffect> pendingEffects) {
+    private Behavior<Command> executeAll(List<MembershipEffect> pendingEffects) {
         pendingEffects.forEach(this::execute);
         return this;
     }
@@ -340,12 +340,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         Optional<ReachabilitySnapshot> reachability =
                 members.reachability(cluster.selfMember().address());
         if (reachability.isPresent()) {
-            run(core.someUnreachable(nowNanos, reachability.get()));
+            executeAll(core.someUnreachable(nowNanos, reachability.get()));
         } else {
             core.allReachable();
         }
         probeUnsynchronisedPeers();
-        return run(core.tick(nowNanos));
+        return executeAll(core.tick(nowNanos));
     }
 
     private Behavior<Command> probeUnsynchronisedPeers() {
@@ -437,13 +437,13 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 : WireVersions.OWN.incompatibility("this node at " + address(), versionsOf(greeting), peer);
         MembershipCore core = wiring.core();
         if (incompatibility.isPresent()) {
-            run(core.incompatible(address, incompatibility.get()));
+            executeAll(core.incompatible(address, incompatibility.get()));
             return;
         }
         greeting.flatMap(Greeting::core)
                 .ifPresent(coreGreeting -> wiring.coreNodes().greetingReceived(address, coreGreeting));
         ClusterSize otherCluster = greeting.orElseThrow().cluster();
-        run(
+        executeAll(
                 isResponse
                         ? core.probeAnswered(now(), address, otherCluster)
                         : core.probedBy(now(), address, otherCluster));
@@ -521,9 +521,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         changedMembers.add(member.uniqueAddress());
     }
 
-    private Behavior<Command> onRemoved() {
+    private Behavior<Command> onSelfRemoved() {
         flushChanges();
-        return run(wiring.core().selfRemoved(now()));
+        return executeAll(wiring.core().selfRemoved(now()));
     }
 
     private Behavior<Command> flushChanges() {
@@ -543,7 +543,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         wiring.coreNodes()
                 .takeSizeAdvice(peers.size() + 1)
                 .ifPresent(getContext().getLog()::warn);
-        return run(wiring.core().clusterChanged(now(), self.isPresent(), peers));
+        return executeAll(wiring.core().clusterChanged(now(), self.isPresent(), peers));
     }
 
     /** @param self this node, if it is active */

@@ -101,7 +101,7 @@ public final class RecordService implements SideChannel {
     private final Set<Path> damagedFiles = new HashSet<>();
     private final RecordCore core;
     private final Map<Integer, Link> linksByNumber = new HashMap<>();
-    private final Queue<String> authorsToReview = new ArrayDeque<>();
+    private final Queue<String> authorsToRecheck = new ArrayDeque<>();
     private final Optional<RecordWriter> writer;
     private boolean tickScheduled;
     private boolean retryScheduled;
@@ -122,7 +122,7 @@ public final class RecordService implements SideChannel {
         this.files = files;
         this.writer = files.map(RecordWriter::new);
         this.links = links;
-        this.core = new RecordCore(stored, this::isAcceptable, new Effects());
+        this.core = new RecordCore(stored, this::isAcceptable, new CoreActions());
         this.thread = new ThreadPoolExecutor(
                 1,
                 1,
@@ -288,7 +288,8 @@ public final class RecordService implements SideChannel {
             return;
         }
         if (linkState.backlog().incrementAndGet() > BACKLOG_MAX) {
-            link.fail(LinkReason.PROTOCOL_ERROR, "more than " + BACKLOG_MAX + " messages about records are pending");
+            link.closeWithError(
+                    LinkReason.PROTOCOL_ERROR, "more than " + BACKLOG_MAX + " messages about records are pending");
             return;
         }
         runOnThread(() -> {
@@ -305,7 +306,7 @@ public final class RecordService implements SideChannel {
             }
             return message;
         } catch (IllegalArgumentException e) {
-            link.fail(LinkReason.MALFORMED_FRAME, "malformed message about records");
+            link.closeWithError(LinkReason.MALFORMED_FRAME, "malformed message about records");
             return Optional.empty();
         }
     }
@@ -328,7 +329,7 @@ public final class RecordService implements SideChannel {
     private void runOnThread(Runnable input) {
         thread.execute(() -> {
             input.run();
-            for (String next = authorsToReview.poll(); next != null; next = authorsToReview.poll()) {
+            for (String next = authorsToRecheck.poll(); next != null; next = authorsToRecheck.poll()) {
                 core.forgetRejections();
                 core.recheckAuthor(
                         next,
@@ -380,7 +381,7 @@ public final class RecordService implements SideChannel {
         }
     }
 
-    private final class Effects implements RecordCore.Actions {
+    private final class CoreActions implements RecordCore.Actions {
         @Override
         public void send(int number, RecordMessage message) {
             Link link = linksByNumber.get(number);
@@ -404,7 +405,7 @@ public final class RecordService implements SideChannel {
             boolean cutsTree = revocation.filter(one -> hasChild(one.name())).isPresent();
             // Apply the revocation before the write, so that a slow disk does not delay it.
             revocation.ifPresent(this::applyRevocation);
-            Endorsements.endorsedNodeOf(record).ifPresent(authorsToReview::add);
+            Endorsements.endorsedNodeOf(record).ifPresent(authorsToRecheck::add);
             writer.ifPresent(disk -> disk.change(record.id(), Optional.of(record)));
             watcher.accept(record.id(), Optional.of(record));
             if (!damagedFiles.isEmpty()
@@ -433,7 +434,7 @@ public final class RecordService implements SideChannel {
         private void applyRevocation(Revocation revocation) {
             LOG.info("node {}: the certificates of {} were revoked at {}", self, revocation.name(), revocation.at());
             tls.orElseThrow().trust().revoke(revocation);
-            authorsToReview.add(revocation.name());
+            authorsToRecheck.add(revocation.name());
         }
 
         @Override

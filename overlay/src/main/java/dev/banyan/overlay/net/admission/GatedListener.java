@@ -69,11 +69,12 @@ final class GatedListener extends AbstractActorWithTimers {
     private final PendingConnections<ActorRef> evictionPolicy;
     /** The connections that are not authenticated yet, each with its peer's address. */
     private final Map<ActorRef, InetSocketAddress> pending = new HashMap<>();
+
     private final Map<ActorRef, SSLEngine> engines = new HashMap<>();
     private final Set<ActorRef> exemptedByQuota = new HashSet<>();
     private final Queue<Ready> awaitingHandover = new ArrayDeque<>();
     private final WarningBackoff warnings = new WarningBackoff();
-    private ActorRef listener = getContext().getSystem().deadLetters();
+    private ActorRef tcpListener = getContext().getSystem().deadLetters();
     private @Nullable ActorRef awaitingEngine;
     private int demand;
     private int connectionCount;
@@ -123,12 +124,14 @@ final class GatedListener extends AbstractActorWithTimers {
                 })
                 .matchEquals(TcpMessage.unbind(), unbind -> {
                     unbinding = true;
-                    listener.forward(unbind, getContext());
+                    tcpListener.forward(unbind, getContext());
                 })
                 .match(DataArrived.class, _ -> evictionPolicy.markDataReceived(getSender()))
                 .match(Ready.class, this::ready)
-                .match(RequestReceived.class, request -> forPeer(request.peer(), this::startTimeout))
-                .match(Authenticated.class, authenticated -> forPeer(authenticated.peer(), this::removePending))
+                .match(RequestReceived.class, request -> forPendingConnectionOf(request.peer(), this::startTimeout))
+                .match(
+                        Authenticated.class,
+                        authenticated -> forPendingConnectionOf(authenticated.peer(), this::removePending))
                 .match(AuthenticatedUpToQuota.class, this::exemptWithinQuota)
                 .match(EngineCreated.class, created -> engineCreated(created.engine()))
                 .match(SessionVerified.class, verified -> sessionVerified(verified.session()))
@@ -139,8 +142,8 @@ final class GatedListener extends AbstractActorWithTimers {
     }
 
     private void bound(Tcp.Bound bound) {
-        listener = getContext().watch(getSender());
-        listener.tell(TcpMessage.resumeAccepting(1), getSelf());
+        tcpListener = getContext().watch(getSender());
+        tcpListener.tell(TcpMessage.resumeAccepting(1), getSelf());
         server.tell(bound, getSelf());
     }
 
@@ -162,7 +165,7 @@ final class GatedListener extends AbstractActorWithTimers {
                     warnOfEviction(evicted);
                     close(evicted);
                 });
-        listener.tell(TcpMessage.resumeAccepting(1), getSelf());
+        tcpListener.tell(TcpMessage.resumeAccepting(1), getSelf());
     }
 
     private void startTimeout(ActorRef connection) {
@@ -212,14 +215,14 @@ final class GatedListener extends AbstractActorWithTimers {
 
     private void exemptWithinQuota(AuthenticatedUpToQuota authenticated) {
         if (exemptedByQuota.size() < authenticated.quota()) {
-            forPeer(authenticated.peer(), connection -> {
+            forPendingConnectionOf(authenticated.peer(), connection -> {
                 exemptedByQuota.add(connection);
                 removePending(connection);
             });
         }
     }
 
-    private void forPeer(InetSocketAddress peer, Consumer<ActorRef> action) {
+    private void forPendingConnectionOf(InetSocketAddress peer, Consumer<ActorRef> action) {
         keysOf(pending, peer::equals).forEach(action);
     }
 
@@ -286,8 +289,8 @@ final class GatedListener extends AbstractActorWithTimers {
     private void terminated(ActorRef actor) {
         if (actor.equals(server)) {
             unbinding = true;
-            listener.tell(TcpMessage.unbind(), ActorRef.noSender());
-        } else if (actor.equals(listener)) {
+            tcpListener.tell(TcpMessage.unbind(), ActorRef.noSender());
+        } else if (actor.equals(tcpListener)) {
             unbound = true;
         } else {
             connectionCount--;

@@ -44,7 +44,7 @@ public final class Baseline {
 
     /** Closes a link to an older node. The node is sent the {@link #refusalMessage}, now and at its further handshakes. */
     public static void refuse(Link link) {
-        link.fail(
+        link.closeWithError(
                 LinkReason.VERSION_MISMATCH,
                 refusalMessage(link.peer().name() + " at " + link.peer().displayAddress()));
     }

@@ -47,7 +47,7 @@ public final class MailScreen {
     private static final Duration HOLD_MAX = Duration.ofSeconds(3);
 
     /** The link is also passed on once this many frames are held. */
-    static final int FRAMES_MAX = 64;
+    static final int HELD_FRAMES_MAX = 64;
 
     private final EventLoop loop;
     private final Question question;
@@ -87,7 +87,7 @@ public final class MailScreen {
                 hold = new Hold(
                         link,
                         new ArrayList<>(),
-                        loop.schedule(this::releaseToListener, HOLD_MAX.toNanos(), TimeUnit.NANOSECONDS));
+                        loop.schedule(this::passToListener, HOLD_MAX.toNanos(), TimeUnit.NANOSECONDS));
                 heldLinks.add(this);
                 question.ask(link);
             } else {
@@ -106,9 +106,9 @@ public final class MailScreen {
             }
             if (evidence != Evidence.NONE) {
                 mayBeOlder = evidence == Evidence.UNCLEAR;
-                heldLinksToSamePeer(link).forEach(ScreenedLink::releaseToListener);
-            } else if (hold != null && hold.frames().size() == FRAMES_MAX) {
-                releaseToListener();
+                heldLinksToSamePeer(link).forEach(ScreenedLink::passToListener);
+            } else if (hold != null && hold.frames().size() == HELD_FRAMES_MAX) {
+                passToListener();
             }
             if (hold == null) {
                 listener.received(link, frame);
@@ -125,7 +125,7 @@ public final class MailScreen {
                     .toList();
         }
 
-        private void releaseToListener() {
+        private void passToListener() {
             endHold().ifPresent(ended -> {
                 listener.opened(ended.link());
                 ended.frames().forEach(frame -> listener.received(ended.link(), frame));
@@ -153,7 +153,7 @@ public final class MailScreen {
         public void closed(LinkEnd end) {
             // Deliver the held frames: a node that leaves might send its last mail and close without responding.
             if (hold != null && !hold.frames().isEmpty()) {
-                releaseToListener();
+                passToListener();
             }
             endHold();
             listener.closed(end);

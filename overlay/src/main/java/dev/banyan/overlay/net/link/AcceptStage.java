@@ -58,7 +58,7 @@ final class AcceptStage implements Stage, OfferedLink {
     public void onFrame(Frame frame) {
         EnrolmentPort enrolment = connection.enrolment();
         if (enrolment != null) {
-            enrol(enrolment, frame);
+            respondToEnrolment(enrolment, frame);
             return;
         }
         try {
@@ -73,7 +73,7 @@ final class AcceptStage implements Stage, OfferedLink {
             if (e.reason() == LinkReason.NOT_BANYAN) {
                 fault(e.reason(), String.valueOf(e.getMessage()));
             } else {
-                reject(e.reason(), String.valueOf(e.getMessage()), List.of());
+                sendRefusalAndClose(e.reason(), String.valueOf(e.getMessage()), List.of());
             }
             return;
         } finally {
@@ -82,7 +82,7 @@ final class AcceptStage implements Stage, OfferedLink {
         offerToAcceptor();
     }
 
-    private void enrol(EnrolmentPort port, Frame frame) {
+    private void respondToEnrolment(EnrolmentPort port, Frame frame) {
         byte[] request = ByteBufUtil.getBytes(frame.payload());
         frame.release();
         port.respond(connection.remoteHost(), request)
@@ -91,7 +91,7 @@ final class AcceptStage implements Stage, OfferedLink {
 
     private void sendEnrolmentResponse(byte[] response) {
         if (!finished) {
-            finishHandshake();
+            markFinished();
             connection.closeGracefully(FrameEncoder.encode(connection.channel().alloc(), FrameTypes.WELCOME, response));
         }
     }
@@ -104,7 +104,7 @@ final class AcceptStage implements Stage, OfferedLink {
             runtime.acceptor.offered(this);
         } catch (RuntimeException e) {
             LOG.error("the link acceptor of {} failed to handle {}", self, hello, e);
-            reject(LinkReason.INTERNAL_ERROR, "internal error", List.of());
+            sendRefusalAndClose(LinkReason.INTERNAL_ERROR, "internal error", List.of());
         }
     }
 
@@ -157,7 +157,7 @@ final class AcceptStage implements Stage, OfferedLink {
 
     @Override
     public void refuse(LinkReason reason, String text, List<Redirect> redirects) {
-        connection.runOnLoop(() -> reject(reason, text, redirects), () -> {});
+        connection.runOnLoop(() -> sendRefusalAndClose(reason, text, redirects), () -> {});
     }
 
     /**
@@ -180,7 +180,7 @@ final class AcceptStage implements Stage, OfferedLink {
             listener.closed(expiredHandshakeEnd());
             return;
         }
-        finishHandshake();
+        markFinished();
         int version = WireVersions.OWN.newestCommon(hello().versions());
         HandshakeCodec.Welcome welcome = new HandshakeCodec.Welcome(version, self);
         connection.setFrameRules(FrameRules.open(hello().kind(), runtime.settings));
@@ -202,11 +202,11 @@ final class AcceptStage implements Stage, OfferedLink {
                 false);
     }
 
-    private void reject(LinkReason reason, String text, List<Redirect> redirects) {
+    private void sendRefusalAndClose(LinkReason reason, String text, List<Redirect> redirects) {
         if (finished) {
             return;
         }
-        finishHandshake();
+        markFinished();
         String peer = hello == null ? connection.remoteHost() : hello.from().toString();
         if (misdirected) {
             runtime.countQuietEnd(reason);
@@ -228,7 +228,7 @@ final class AcceptStage implements Stage, OfferedLink {
         if (finished) {
             return;
         }
-        finishHandshake();
+        markFinished();
         runtime.reportFault(connection.remoteHost(), reason, detail);
         if (reason == LinkReason.HTTP_REQUEST) {
             connection.closeGracefully(connection.channel().alloc().ioBuffer().writeBytes(HttpHint.RESPONSE));
@@ -249,16 +249,16 @@ final class AcceptStage implements Stage, OfferedLink {
      */
     void evict() {
         try {
-            connection.loop().execute(this::rejectEvicted);
+            connection.loop().execute(this::refuseEvicted);
         } catch (RejectedExecutionException e) {
             LOG.debug("{} has stopped and closed all connections", self);
         }
     }
 
     /** Refuses the connection, unless its hello has been validated since {@link #evict} was called. */
-    private void rejectEvicted() {
+    private void refuseEvicted() {
         if (hello == null) {
-            reject(
+            sendRefusalAndClose(
                     LinkReason.TOO_MANY_HANDSHAKES,
                     self + " has reached its limit of " + runtime.settings.maxPendingHandshakes()
                             + " pending handshakes",
@@ -269,7 +269,7 @@ final class AcceptStage implements Stage, OfferedLink {
 
     private void onTimeout() {
         if (!finished && (hello != null || !connection.tryExtendHandshake(timeoutAlarm))) {
-            reject(
+            sendRefusalAndClose(
                     LinkReason.HANDSHAKE_TIMEOUT,
                     (hello == null ? "no handshake" : "the link was neither accepted nor rejected") + " within "
                             + Durations.format(runtime.settings.handshakeTimeout()),
@@ -282,7 +282,7 @@ final class AcceptStage implements Stage, OfferedLink {
         if (finished) {
             return;
         }
-        finishHandshake();
+        markFinished();
         if (loss.midFrame()) {
             runtime.reportFault(
                     connection.remoteHost(), LinkReason.TRUNCATED_FRAME, "the connection closed during the handshake");
@@ -294,16 +294,16 @@ final class AcceptStage implements Stage, OfferedLink {
     @Override
     public void aborted() {
         if (!finished) {
-            finishHandshake();
+            markFinished();
         }
     }
 
     @Override
     public void stop() {
-        reject(LinkReason.STOPPING, self + " is stopping", List.of());
+        sendRefusalAndClose(LinkReason.STOPPING, self + " is stopping", List.of());
     }
 
-    private void finishHandshake() {
+    private void markFinished() {
         finished = true;
         timeoutAlarm.cancel();
     }

@@ -272,7 +272,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             outbound.discard();
             return;
         }
-        outbound.whenWritten(this::closeOutput);
+        outbound.whenWritten(this::closeTlsThenShutdownOutput);
         loop().schedule(this::closeSocket, runtime.settings.closeTimeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -371,11 +371,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Releases the connection's slot after a failed dial, whether or not the channel ever became active. */
     void dialFailed() {
-        releaseSlot();
+        releaseSlotOnce();
         runtime.connections.remove(this);
     }
 
-    private boolean releaseSlot() {
+    private boolean releaseSlotOnce() {
         if (slotReleased) {
             return false;
         }
@@ -384,7 +384,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return true;
     }
 
-    private void closeOutput() {
+    private void closeTlsThenShutdownOutput() {
         if (tls != null && channel.isActive()) {
             tls.closeOutbound().addListener(_ -> shutdownOutput());
         } else {
@@ -528,7 +528,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        if (!releaseSlot()) {
+        if (!releaseSlotOnce()) {
             return;
         }
         // The end of a tunnelled connection does not prove that the peer closed it: a proxy also closes the tunnel when

@@ -22,7 +22,7 @@ final class DialStage implements Stage {
     private final Connection connection;
     private final Hello hello;
     private final LinkListener listener;
-    private final Alarm timeout;
+    private final Alarm timeoutAlarm;
     private boolean finished;
 
     /** Starts the handshake timeout. Nothing is sent until {@link #sendHello} is called. */
@@ -31,8 +31,8 @@ final class DialStage implements Stage {
         this.connection = connection;
         this.hello = request.hello();
         this.listener = request.listener();
-        this.timeout = new Alarm(connection.loop(), runtime.nanoClock, this::timedOut);
-        timeout.fireBy(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
+        this.timeoutAlarm = new Alarm(connection.loop(), runtime.nanoClock, this::onTimeout);
+        timeoutAlarm.fireBy(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
@@ -70,7 +70,7 @@ final class DialStage implements Stage {
                     LinkReason.VERSION_MISMATCH,
                     welcome.from() + " chose protocol version " + welcome.version() + ", which was not offered");
         }
-        finishHandshake();
+        markFinished();
         connection.emulateLatencyFrom(peer.name());
         OpenLink.open(
                 runtime,
@@ -98,7 +98,7 @@ final class DialStage implements Stage {
             runtime.countQuietEnd(refused.reason());
         }
         connection.closeGracefully(null);
-        fail(new LinkEnd(
+        finishAndNotifyListener(new LinkEnd(
                 refused.reason(),
                 responder + " refused the link: " + refused.reason() + ": " + text,
                 restarted,
@@ -123,7 +123,8 @@ final class DialStage implements Stage {
             runtime.reportFault(peerDescription(), reason, detail);
             connection.closeGracefully(null);
         }
-        fail(LinkEnd.of(reason, "handshake with " + peerDescription() + ": " + detail, reason == LinkReason.REVOKED));
+        finishAndNotifyListener(LinkEnd.of(
+                reason, "handshake with " + peerDescription() + ": " + detail, reason == LinkReason.REVOKED));
     }
 
     /**
@@ -144,8 +145,8 @@ final class DialStage implements Stage {
                 : hello.to().toString();
     }
 
-    private void timedOut() {
-        if (!finished && !connection.tryExtendHandshake(timeout)) {
+    private void onTimeout() {
+        if (!finished && !connection.tryExtendHandshake(timeoutAlarm)) {
             fault(
                     LinkReason.HANDSHAKE_TIMEOUT,
                     "no response within " + Durations.format(runtime.settings.handshakeTimeout()));
@@ -158,7 +159,7 @@ final class DialStage implements Stage {
             return;
         }
         runtime.countQuietEnd(LinkReason.CONNECTION_LOST);
-        fail(LinkEnd.of(
+        finishAndNotifyListener(LinkEnd.of(
                 LinkReason.CONNECTION_LOST,
                 "handshake with " + peerDescription() + ": " + loss.detail()
                         + " (check that both nodes use TLS, or neither)",
@@ -169,7 +170,7 @@ final class DialStage implements Stage {
     public void aborted() {
         if (!finished) {
             runtime.countQuietEnd(LinkReason.ABORTED);
-            fail(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
+            finishAndNotifyListener(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
         }
     }
 
@@ -178,17 +179,17 @@ final class DialStage implements Stage {
         if (!finished) {
             runtime.countQuietEnd(LinkReason.CLOSED_HERE);
             connection.closeGracefully(null);
-            fail(LinkEnd.of(LinkReason.CLOSED_HERE, "this node is stopping", false));
+            finishAndNotifyListener(LinkEnd.of(LinkReason.CLOSED_HERE, "this node is stopping", false));
         }
     }
 
-    private void fail(LinkEnd end) {
-        finishHandshake();
+    private void finishAndNotifyListener(LinkEnd end) {
+        markFinished();
         listener.closed(end);
     }
 
-    private void finishHandshake() {
+    private void markFinished() {
         finished = true;
-        timeout.cancel();
+        timeoutAlarm.cancel();
     }
 }

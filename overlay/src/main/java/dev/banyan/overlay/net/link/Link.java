@@ -119,7 +119,7 @@ public interface Link {
      * the peer in a BYE frame. Higher layers call this when a payload is malformed or has values out of range. After
      * {@link LinkReason#VERSION_MISMATCH}, the peer's later handshakes are refused too.
      */
-    void fail(LinkReason reason, String detail);
+    void closeWithError(LinkReason reason, String detail);
 
     /**
      * Resets the connection without a BYE frame, as a crash would, so the peer concludes that this node's process has

@@ -46,7 +46,7 @@ public final class LinkLiveness {
     public static final long STARVED = UNSOLICITED + 1;
 
     /** The timestamp of a pong by which a node announces that it is no longer {@link #STARVED}. */
-    public static final long RECOVERED = UNSOLICITED + 2;
+    public static final long NO_LONGER_STARVED = UNSOLICITED + 2;
 
     /** An idle link replaces one in this many keep-alives with a ping, so that its round-trip time stays known. */
     public static final int KEEP_ALIVES_PER_PING = 10;
@@ -72,7 +72,7 @@ public final class LinkLiveness {
     /** Added to the allowance for congestion by each call of {@link #reportCongestion} that reports new packet loss. */
     private static final long LOSS_ALLOWANCE_NANOS = 1_500_000_000;
 
-    private static final long REPORT_INTERVAL_NANOS = 900_000_000;
+    private static final long CONGESTION_REPORT_INTERVAL_NANOS = 900_000_000;
 
     /** The fraction of the allowance for congestion that each call of {@link #reportCongestion} carries over. */
     private static final double CONGESTION_DECAY = 0.93;
@@ -141,7 +141,7 @@ public final class LinkLiveness {
 
     /**
      * Sets whether this node is short of CPU time. If that changed, returns true, and the caller must send a pong that
-     * carries {@link #STARVED} or {@link #RECOVERED}.
+     * carries {@link #STARVED} or {@link #NO_LONGER_STARVED}.
      */
     public boolean setStarved(long nowNanos, boolean nowStarved) {
         boolean changed = starved != nowStarved;
@@ -201,7 +201,7 @@ public final class LinkLiveness {
         congestionAllowanceNanos = Math.min(
                 congestionNanosMax(), Math.max(remainingNanos, QUEUE_FACTOR * (queueNanos - HEALTHY_QUEUE_NANOS)));
         lossCount = totalLossCount;
-        nextReportNanos = nowNanos + REPORT_INTERVAL_NANOS;
+        nextReportNanos = nowNanos + CONGESTION_REPORT_INTERVAL_NANOS;
     }
 
     /**
@@ -225,7 +225,7 @@ public final class LinkLiveness {
      * @return the round-trip time; empty if the pong yields no sample
      */
     public OptionalLong onPong(long nowNanos, long pingedNanos) {
-        if (pingedNanos == STARVED || pingedNanos == RECOVERED) {
+        if (pingedNanos == STARVED || pingedNanos == NO_LONGER_STARVED) {
             peerStarved = pingedNanos == STARVED;
             return OptionalLong.empty();
         }

@@ -182,7 +182,7 @@ public final class LinkService implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         runtime.counters.decrementOnClose(channel);
-                        admit(channel);
+                        acceptOrReject(channel);
                     }
                 })
                 .bind(address)
@@ -290,7 +290,7 @@ public final class LinkService implements AutoCloseable {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
-    private void admit(Channel channel) {
+    private void acceptOrReject(Channel channel) {
         if (stopped.get()) {
             channel.close();
             return;
@@ -407,24 +407,24 @@ public final class LinkService implements AutoCloseable {
                 kind);
         int helloBytes = HandshakeCodec.encode(hello).length;
         if (stopped.get()) {
-            fail(listener, LinkReason.CLOSED_HERE, "this node has stopped", false);
+            reportFailedDial(listener, LinkReason.CLOSED_HERE, "this node has stopped", false);
         } else if (peer.name().equals(self.name())) {
-            failLater(loop, listener, LinkReason.SELF, self + " cannot connect to itself");
+            reportFailedDialLater(loop, listener, LinkReason.SELF, self + " cannot connect to itself");
         } else if (helloBytes > FrameRules.HELLO_LIMIT) {
-            failLater(
+            reportFailedDialLater(
                     loop,
                     listener,
                     LinkReason.BAD_HANDSHAKE,
                     "the handshake message to " + peer + " has " + helloBytes + " bytes; at most "
                             + FrameRules.HELLO_LIMIT + " are allowed: use shorter names");
         } else if (runtime.emulatedNatAddress(peer.name()).isPresent()) {
-            failLater(
+            reportFailedDialLater(
                     loop,
                     listener,
                     LinkReason.CONNECT_FAILED,
                     "cannot connect to " + peer + ": it is behind emulated NAT");
         } else if (!runtime.tryReserveConnectionSlot()) {
-            failLater(
+            reportFailedDialLater(
                     loop,
                     listener,
                     LinkReason.TOO_MANY_CONNECTIONS,
@@ -439,7 +439,7 @@ public final class LinkService implements AutoCloseable {
                 loop.schedule(connect, delayNanos, TimeUnit.NANOSECONDS).addListener(done -> {
                     if (done.isCancelled()) {
                         runtime.releaseConnectionSlot();
-                        fail(listener, LinkReason.ABORTED, "this node has stopped", false);
+                        reportFailedDial(listener, LinkReason.ABORTED, "this node has stopped", false);
                     }
                 });
             }
@@ -449,7 +449,7 @@ public final class LinkService implements AutoCloseable {
     private void connect(EventLoop loop, InetSocketAddress address, DialStage.Request request) {
         if (stopped.get()) {
             runtime.releaseConnectionSlot();
-            fail(request.listener(), LinkReason.ABORTED, "this node has stopped", false);
+            reportFailedDial(request.listener(), LinkReason.ABORTED, "this node has stopped", false);
             return;
         }
         Optional<HttpProxy> proxy = runtime.settings.proxy().proxyFor(address);
@@ -507,7 +507,7 @@ public final class LinkService implements AutoCloseable {
         LinkReason reason = stopped.get()
                 ? LinkReason.ABORTED
                 : refused ? LinkReason.CONNECTION_REFUSED : LinkReason.CONNECT_FAILED;
-        fail(
+        reportFailedDial(
                 request.listener(),
                 reason,
                 "cannot connect to " + (peer.equals(LinkKind.Mail.ANY_NODE) ? "" : peer + " at ") + address + ": "
@@ -518,11 +518,11 @@ public final class LinkService implements AutoCloseable {
                 reason == LinkReason.CONNECTION_REFUSED);
     }
 
-    private void failLater(EventLoop loop, LinkListener listener, LinkReason reason, String detail) {
-        loop.execute(() -> fail(listener, reason, detail, false));
+    private void reportFailedDialLater(EventLoop loop, LinkListener listener, LinkReason reason, String detail) {
+        loop.execute(() -> reportFailedDial(listener, reason, detail, false));
     }
 
-    private void fail(LinkListener listener, LinkReason reason, String detail, boolean processGone) {
+    private void reportFailedDial(LinkListener listener, LinkReason reason, String detail, boolean processGone) {
         runtime.countQuietEnd(reason);
         listener.closed(LinkEnd.of(reason, detail, processGone));
     }

@@ -364,7 +364,8 @@ final class OpenLink implements Link, Stage {
         long total = unsent.addAndGet(bytes);
         if (total > hardLimitBytes) {
             unsent.addAndGet(-bytes);
-            fail(LinkReason.PEER_DOES_NOT_READ, total + " bytes unsent; at most " + hardLimitBytes + " are allowed");
+            closeWithError(
+                    LinkReason.PEER_DOES_NOT_READ, total + " bytes unsent; at most " + hardLimitBytes + " are allowed");
             return false;
         }
         if (total >= unsentSoftLimitBytes()) {
@@ -416,7 +417,7 @@ final class OpenLink implements Link, Stage {
     }
 
     @Override
-    public void fail(LinkReason reason, String detail) {
+    public void closeWithError(LinkReason reason, String detail) {
         if (reason == LinkReason.VERSION_MISMATCH) {
             runtime.refusedPeers.add(negotiated.peer(), detail);
         }
@@ -533,7 +534,7 @@ final class OpenLink implements Link, Stage {
         switch (frame.type()) {
             case FrameTypes.PING, FrameTypes.PONG, FrameTypes.BYE -> {
                 try {
-                    handleLinkFrame(frame);
+                    handlePingPongOrBye(frame);
                 } finally {
                     frame.release();
                 }
@@ -555,7 +556,7 @@ final class OpenLink implements Link, Stage {
         }
     }
 
-    private void handleLinkFrame(Frame frame) {
+    private void handlePingPongOrBye(Frame frame) {
         ByteBuf payload = frame.payload();
         if (frame.type() == FrameTypes.BYE) {
             String cause = negotiated.peer() + " closed the link: " + FrameEncoder.decodeBye(payload);
@@ -602,7 +603,7 @@ final class OpenLink implements Link, Stage {
         runtime.counters.stalls().recordLateness(connection.loop(), now, now - liveness.nextWakeNanos());
         boolean starved = runtime.isStarved();
         if (liveness.setStarved(now, starved)) {
-            long notice = starved ? LinkLiveness.STARVED : LinkLiveness.RECOVERED;
+            long notice = starved ? LinkLiveness.STARVED : LinkLiveness.NO_LONGER_STARVED;
             sendPingOrPong(FrameTypes.PONG, notice);
         }
         // While the receive rate limit pauses reading, this node cannot know whether the peer is silent, so the pause
@@ -648,7 +649,7 @@ final class OpenLink implements Link, Stage {
         }
     }
 
-    /** Counts and logs an error, and ends the link with a BYE. Unlike {@link #fail}, on the event loop only. */
+    /** Counts and logs an error, and ends the link with a BYE. Unlike {@link #closeWithError}, on the event loop only. */
     @Override
     public void fault(LinkReason reason, String detail) {
         if (!ended) {
@@ -699,7 +700,7 @@ final class OpenLink implements Link, Stage {
                     LinkReason.CONNECTION_LOST,
                     "link with " + negotiated.peer() + " lost: " + loss.detail()
                             + (loss.midFrame() ? " (in the middle of a frame)" : ""),
-                    loss.reset()));
+                    loss.closedByPeer()));
         }
     }
 

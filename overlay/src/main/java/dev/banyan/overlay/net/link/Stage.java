@@ -33,9 +33,9 @@ interface Stage {
      * The circumstances in which a connection was lost.
      *
      * @param detail a human-readable description
-     * @param reset whether the peer's process closed the connection, as opposed to a network failure. Always false for
+     * @param closedByPeer whether the peer's process closed the connection, as opposed to a network failure. Always false for
      *     a connection through a proxy, because the proxy may have closed it
      * @param midFrame whether the received bytes ended within a frame
      */
-    record Loss(String detail, boolean reset, boolean midFrame) {}
+    record Loss(String detail, boolean closedByPeer, boolean midFrame) {}
 }

@@ -40,14 +40,14 @@ public record HostPatterns(List<String> patterns) {
             return true;
         }
         if (url.hasLiteralHost()) {
-            return contains(pattern, url.bareHost());
+            return blockContains(pattern, url.bareHost());
         }
         String domain = pattern.replaceAll("^\\*?\\.|\\.$", "");
         String host = url.host().replaceFirst("\\.$", "");
         return host.equals(domain) || host.endsWith("." + domain);
     }
 
-    private static boolean contains(String block, String host) {
+    private static boolean blockContains(String block, String host) {
         Matcher parts = CIDR_BLOCK.matcher(block);
         byte[] network = parts.matches() ? NetUtil.createByteArrayFromIpAddressString(parts.group("address")) : null;
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);

@@ -116,12 +116,12 @@ final class ClusterControlPlane implements ControlPlane {
         this.config = config;
         this.membership =
                 new ReplaceableActorRef<>("membership", settings.group().rebuildBufferMessages());
-        this.current = create(settings.control().port());
+        this.current = createActorSystem(settings.control().port());
         this.controlThread = Executors.newSingleThreadExecutor(
                 task -> LibraryThreads.daemon("banyan-" + settings.name() + "-control", task));
     }
 
-    private ControlSystem create(int port) {
+    private ControlSystem createActorSystem(int port) {
         try {
             // Allow twice a link's handshake timeout: if a slow connection is closed, Artery (Pekko's remoting
             // transport) loses its messages.
@@ -328,7 +328,7 @@ final class ClusterControlPlane implements ControlPlane {
         private void execute(MembershipEffect.NodeEffect effect) {
             if (effect instanceof MembershipEffect.Rebuild rebuild) {
                 rebuilding = true;
-                runOnControlThread(() -> rebuild(rebuild.cause()));
+                runOnControlThread(() -> rebuildOrGiveUp(rebuild.cause()));
             } else if (effect instanceof MembershipEffect.StopNode stopNode) {
                 node.giveUp().accept(stopNode.reason());
             } else if (effect instanceof MembershipEffect.Restored restored) {
@@ -352,11 +352,11 @@ final class ClusterControlPlane implements ControlPlane {
             node.groups().forEach(group -> group.eventLog().publish(event));
         }
 
-        private void rebuild(String cause) {
+        private void rebuildOrGiveUp(String cause) {
             try {
                 synchronized (ClusterControlPlane.this) {
                     if (!stopping) {
-                        replace(cause);
+                        replaceActorSystem(cause);
                     }
                 }
             } catch (RuntimeException e) {
@@ -365,7 +365,7 @@ final class ClusterControlPlane implements ControlPlane {
             }
         }
 
-        private void replace(String cause) {
+        private void replaceActorSystem(String cause) {
             LOG.warn("node {}: {}; rebuilding its control plane, links and transfers continue", settings.name(), cause);
             publishToGroups(new OverlayEvent.ControlLost(Instant.now(), cause));
             int port = portToRebind();
@@ -374,7 +374,7 @@ final class ClusterControlPlane implements ControlPlane {
                     .toList();
             suspend(groupsToMove);
             WarningBackoff warnings = new WarningBackoff();
-            while (!stop(current, settings.closeTimeout())) {
+            while (!terminateAndWait(current, settings.closeTimeout())) {
                 if (warnings.shouldLog(System.nanoTime())) {
                     LOG.warn(
                             "node {}: waiting for the previous ActorSystem to terminate; restart the node if this repeats",
@@ -426,7 +426,7 @@ final class ClusterControlPlane implements ControlPlane {
     private Optional<ControlSystem> createWithRetries(int port) {
         for (int attempt = 1; ; attempt++) {
             try {
-                return Optional.of(create(port));
+                return Optional.of(createActorSystem(port));
             } catch (OverlayException e) {
                 if (attempt == BIND_ATTEMPTS_MAX) {
                     throw e;
@@ -478,7 +478,7 @@ final class ClusterControlPlane implements ControlPlane {
     @Override
     public void terminate(Duration timeout) {
         membership.close();
-        stop(current, timeout);
+        terminateAndWait(current, timeout);
     }
 
     /**
@@ -508,7 +508,7 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     /** Terminates an ActorSystem, and returns whether all its actors have stopped in time. */
-    private boolean stop(ControlSystem controlSystem, Duration timeout) {
+    private boolean terminateAndWait(ControlSystem controlSystem, Duration timeout) {
         ActorSystem<?> system = controlSystem.system();
         suppressWarnings(system);
         system.terminate();

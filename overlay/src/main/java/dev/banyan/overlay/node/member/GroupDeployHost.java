@@ -31,7 +31,7 @@ record GroupDeployHost(MemberFeatures member) implements DeployHost {
 
     @Override
     public long rootSinceNanos() {
-        return member.lifecycle.rootSinceNanos();
+        return member.memberLifecycle.rootSinceNanos();
     }
 
     @Override

@@ -77,7 +77,8 @@ public final class GroupMember implements Group {
 
     private GroupMember(MemberFeatures features) {
         this.features = features;
-        this.joined = Callbacks.onCallbackThread(features.lifecycle.joined().thenApply(_ -> this));
+        this.joined =
+                Callbacks.onCallbackThread(features.memberLifecycle.joined().thenApply(_ -> this));
     }
 
     /**
@@ -152,7 +153,7 @@ public final class GroupMember implements Group {
     /** Stops without notifying any peer, as if the process had crashed. */
     public void stopAbruptly() {
         features.sessions.cut();
-        features.lifecycle.stopFeatures();
+        features.memberLifecycle.stopFeatures();
     }
 
     /** Passes the node's upload limit and cross-site limit to the {@code GroupCore}; 0 for no limit. */
@@ -359,7 +360,7 @@ public final class GroupMember implements Group {
 
     /** See {@link DeploymentService#stop}. */
     public void stopDeployments() {
-        features.lifecycle.stopDeployments();
+        features.memberLifecycle.stopDeployments();
     }
 
     /** See {@link DeploymentService#awaitStop}. */
@@ -417,7 +418,8 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<TopicStats> topicStats() {
-        return Callbacks.onCallbackThread(features.topics.stats().thenApply(features.lifecycle::plusEarlierStats));
+        return Callbacks.onCallbackThread(
+                features.topics.stats().thenApply(features.memberLifecycle::plusEarlierStats));
     }
 
     @Override

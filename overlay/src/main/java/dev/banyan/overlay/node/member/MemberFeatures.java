@@ -67,7 +67,7 @@ final class MemberFeatures {
     final InterruptionWatch interruptions;
     final DurableTopics durableTopics;
     final Lazy<DeploymentService> deployments;
-    final MemberLifecycle lifecycle;
+    final MemberLifecycle memberLifecycle;
 
     private final GroupAddressees addressees;
     private volatile Optional<Path> receiveDirectory;
@@ -88,7 +88,7 @@ final class MemberFeatures {
         this.services = services;
         this.events = new GroupEvents(self, settings.eventBuffer());
         this.receiveDirectory = settings.receiveDirectory();
-        this.lifecycle = new MemberLifecycle(this, host);
+        this.memberLifecycle = new MemberLifecycle(this, host);
         this.history = new Lazy<>(() -> new TransferHistory(self, groupName, settings, host.nanoClock()));
         this.storage = new Lazy<>(() -> services.transfers().get().storage(this::receiveDirectory));
         this.state = new StateBinding(
@@ -111,11 +111,11 @@ final class MemberFeatures {
                 state.queries(),
                 settings.state().messageBytesMax() / 2,
                 host.nanoClock(),
-                lifecycle::awaitsContact));
+                memberLifecycle::awaitsContact));
         this.releases = new Lazy<>(() -> new Releases(
                 self, state.queries(), valueBytesMax, storage.get(), this::sender, this::resolveRecipients));
         this.sessions = new GroupLifecycle<>(
-                new GroupLifecycle.Wiring<>(groupName, control, source, events, this::createFeatures, lifecycle),
+                new GroupLifecycle.Wiring<>(groupName, control, source, events, this::createFeatures, memberLifecycle),
                 host,
                 system);
         this.members = new MemberList(state.tables(), () -> session().knownMembers());
@@ -127,7 +127,7 @@ final class MemberFeatures {
                 self,
                 labels,
                 members::names,
-                lifecycle::contact,
+                memberLifecycle::contact,
                 recipients -> unreachable.selectedBy(recipients, host.links()::revocationsOf));
         this.roundTrips = new RoundTrips(state.queries(), this::context);
         this.surveys = new Surveys(state.queries(), members, this::session);
@@ -152,7 +152,7 @@ final class MemberFeatures {
         this.topics = new Topics(
                 groupName, streams, services.topic(), host.nanoClock(), addressees, durableTopics, state.queries());
         this.deployments = new Lazy<>(this::startDeployments);
-        events.addSynchronousListener(lifecycle::onEvent);
+        events.addSynchronousListener(memberLifecycle::onEvent);
     }
 
     private SignedStreams signedStreams(GroupHost host) {

@@ -43,7 +43,7 @@ public final class PinSurvey {
     private static final int PAGE_ENTRIES = 128;
 
     private static final int LISTING_BYTES = 12_000;
-    private static final int SUMMARY_BYTES = 80;
+    private static final int SUMMARY_OVERHEAD_BYTES = 80;
 
     /**
      * The maximum number of partly received pins. Beyond this number, or beyond {@link Pins#ENTRIES_MAX} entries in
@@ -212,7 +212,7 @@ public final class PinSurvey {
         List<Pins.Summary> all = ownPins.get().map(pins -> pins.list(prefix)).orElse(List.of());
         int count = 0;
         for (int bytes = 0; count < all.size() && bytes < LISTING_BYTES; count++) {
-            bytes += SUMMARY_BYTES
+            bytes += SUMMARY_OVERHEAD_BYTES
                     + (all.get(count).name() + all.get(count).version()).getBytes(StandardCharsets.UTF_8).length;
         }
         return new Listing(all.subList(0, count), all.size() - count);

@@ -7,19 +7,19 @@ final class TopicTotals {
     private TopicTotals() {}
 
     /** Returns the gauges of {@code current}, and the sums of the counters of both arguments. */
-    static TopicStats sum(TopicStats former, TopicStats now) {
+    static TopicStats sum(TopicStats earlier, TopicStats current) {
         return new TopicStats(
-                now.topics(),
-                now.streams(),
-                now.publishers(),
-                now.subscriptions(),
-                now.memoryBytes(),
-                now.memoryLimitBytes(),
-                former.demotions() + now.demotions(),
-                former.refused() + now.refused(),
-                former.duplicateBytes() + now.duplicateBytes(),
-                former.strayBytes() + now.strayBytes(),
-                former.protocolErrors() + now.protocolErrors(),
-                former.upstreamChanges() + now.upstreamChanges());
+                current.topics(),
+                current.streams(),
+                current.publishers(),
+                current.subscriptions(),
+                current.memoryBytes(),
+                current.memoryLimitBytes(),
+                earlier.demotions() + current.demotions(),
+                earlier.refused() + current.refused(),
+                earlier.duplicateBytes() + current.duplicateBytes(),
+                earlier.strayBytes() + current.strayBytes(),
+                earlier.protocolErrors() + current.protocolErrors(),
+                earlier.upstreamChanges() + current.upstreamChanges());
     }
 }

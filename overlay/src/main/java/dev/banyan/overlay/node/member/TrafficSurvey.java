@@ -38,7 +38,7 @@ final class TrafficSurvey {
     /** Shorter than the default timeout of an admin request. */
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(8);
 
-    private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
+    private static final Duration TIMEOUT_PER_MEMBER = Duration.ofMillis(8);
 
     /** A response lists at most this many senders and this many recipients, preferring those with the most bytes. */
     private static final int PEERS_MAX = 64;
@@ -88,7 +88,7 @@ final class TrafficSurvey {
     /** Implements {@link dev.banyan.overlay.Group#traffic}. {@code liveSites} maps current members to their sites. */
     CompletionStage<SurveyedTraffic> ask(String transferId, SortedMap<String, String> liveSites) {
         TransferId id = parse(transferId);
-        Duration scaledTimeout = TIME_PER_MEMBER.multipliedBy(memberCount.getAsInt());
+        Duration scaledTimeout = TIMEOUT_PER_MEMBER.multipliedBy(memberCount.getAsInt());
         Duration timeout = Collections.min(List.of(TIMEOUT_MAX, Collections.max(List.of(TIMEOUT_MIN, scaledTimeout))));
         return questions.ask(id.toString(), timeout).thenApply(answers -> mergeResponses(answers, liveSites));
     }

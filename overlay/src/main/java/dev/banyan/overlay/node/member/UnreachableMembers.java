@@ -27,7 +27,7 @@ public final class UnreachableMembers {
     private static final Duration REVOCATION_DELAY = Duration.ofMinutes(5);
 
     private final MemberList members;
-    private final boolean isEdge;
+    private final boolean selfIsEdge;
     private final DiskPool disk;
     /** Empty without a state directory. */
     private final Optional<LostMembersFile> file;
@@ -37,10 +37,10 @@ public final class UnreachableMembers {
     /** Limits the queued and running writes to one, which also keeps them in order. */
     private final AtomicBoolean saving = new AtomicBoolean();
 
-    UnreachableMembers(String group, MemberList members, Tables tables, boolean isEdge, NodeServices services) {
+    UnreachableMembers(String group, MemberList members, Tables tables, boolean selfIsEdge, NodeServices services) {
         this.stopped = new StoppedMembers(tables, members::names, members::lastLabels);
         this.members = members;
-        this.isEdge = isEdge;
+        this.selfIsEdge = selfIsEdge;
         this.disk = services.disk();
         this.file =
                 services.stateDirectory().map(directory -> new LostMembersFile(directory, group, services.mainGroup()));
@@ -109,7 +109,7 @@ public final class UnreachableMembers {
     /** Returns the names of the nodes outside this node's cluster: the edge nodes, or, on an edge node, all nodes. */
     private Set<String> outsideCluster(List<NodeId> nodes) {
         return nodes.stream()
-                .filter(member -> isEdge || member.isEdge())
+                .filter(member -> selfIsEdge || member.isEdge())
                 .map(NodeId::name)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }

@@ -66,6 +66,7 @@ public final class BatchReader {
     private long number;
     /** Whether the next message must begin a batch, and is rejected at once if it has no {@link SignatureHeader}. */
     private boolean atBatchStart = true;
+
     private boolean malformed;
 
     BatchReader(Owner owner) {

@@ -68,11 +68,11 @@ public final class BatchVerifier {
     /**
      * Returns the reason for rejecting a batch from a live stream; empty to accept it.
      *
-     * @param isNew false if the subscription asks for past messages, whose certificate may have expired since
+     * @param wantsOnlyNew false if the subscription asks for past messages, whose certificate may have expired since
      */
-    Optional<Refusal> refusal(StreamId stream, BatchSignature signature, long publishedMicros, boolean isNew) {
+    Optional<Refusal> refusal(StreamId stream, BatchSignature signature, long publishedMicros, boolean wantsOnlyNew) {
         return refusal(stream, signature, publishedMicros, false, Instant.MAX)
-                .or(() -> isNew ? expiryRefusal(signature, Instant.now()) : Optional.empty());
+                .or(() -> wantsOnlyNew ? expiryRefusal(signature, Instant.now()) : Optional.empty());
     }
 
     /**

@@ -66,7 +66,7 @@ public final class SigningDirectory {
     private static final Duration REDECLARE_JITTER = Duration.ofSeconds(2);
 
     private final String self;
-    private final List<TopicFilter> restricted;
+    private final List<TopicFilter> ownPatterns;
     private final Records records;
 
     /** By author. Bounded, because a node stores the records of a limited number of authors. */
@@ -84,18 +84,18 @@ public final class SigningDirectory {
     /** @param publisherRules this node's {@code banyan.topic.from} */
     public SigningDirectory(String self, TopicRules publisherRules, Records records) {
         this.self = CertificateNames.normalized(self);
-        this.restricted =
+        this.ownPatterns =
                 publisherRules.rules().stream().map(TopicRules.Rule::pattern).toList();
         this.records = records;
         this.ready = new Lazy<>(() -> records.received()
                 .thenApply(_ -> true)
                 .completeOnTimeout(false, RECORDS_WAIT.toMillis(), TimeUnit.MILLISECONDS));
-        requireSigning(restricted);
+        requireSigning(ownPatterns);
     }
 
     /** Declares this node's patterns, or withdraws those that it no longer has. Call once, after the stored records have been passed to {@link #recordChanged}. */
     public void start() {
-        if (!restricted.isEmpty() || declarations.containsKey(self)) {
+        if (!ownPatterns.isEmpty() || declarations.containsKey(self)) {
             var _ = records.received().thenRun(initialDeclaration::start);
         }
     }
@@ -122,7 +122,7 @@ public final class SigningDirectory {
     }
 
     private List<TopicFilter> undeclared() {
-        return restricted.stream()
+        return ownPatterns.stream()
                 .filter(own -> declarations.values().stream().noneMatch(patterns -> covers(patterns, own)))
                 .toList();
     }
@@ -131,7 +131,7 @@ public final class SigningDirectory {
     private CompletableFuture<Boolean> declare() {
         List<TopicFilter> before = declarations.getOrDefault(self, List.of());
         List<TopicFilter> added = undeclared();
-        List<TopicFilter> after = Stream.concat(before.stream().filter(restricted::contains), added.stream())
+        List<TopicFilter> after = Stream.concat(before.stream().filter(ownPatterns::contains), added.stream())
                 .toList();
         if (after.equals(before)) {
             return CompletableFuture.completedFuture(false);
@@ -153,7 +153,7 @@ public final class SigningDirectory {
      */
     CompletableFuture<Optional<byte[]>> declared() {
         return ready().thenCompose(_ -> initialDeclaration.get())
-                .thenApply(isNew -> isNew ? Optional.of(encodePatterns(restricted)) : Optional.empty());
+                .thenApply(isNew -> isNew ? Optional.of(encodePatterns(ownPatterns)) : Optional.empty());
     }
 
     /** Requires signatures for the patterns that a member has announced, before the member's declaration arrives. */
@@ -194,7 +194,7 @@ public final class SigningDirectory {
                 .map(CertificateNames::normalized)
                 .filter(node -> !node.equals(self))
                 .flatMap(node -> declarations.getOrDefault(node, List.of()).stream())
-                .filter(pattern -> !covers(restricted, pattern))
+                .filter(pattern -> !covers(ownPatterns, pattern))
                 .map(TopicFilter::text)
                 .distinct()
                 .sorted()
@@ -210,7 +210,7 @@ public final class SigningDirectory {
     }
 
     /** Records a certificate with which this node has signed messages that are stored. */
-    synchronized void record(X509Certificate certificate) {
+    synchronized void recordCertificate(X509Certificate certificate) {
         // Until the records are received, the new record could replace a longer record from an earlier machine of the
         // same name.
         if (!records.received().isDone() || hasRecorded(self, certificate)) {

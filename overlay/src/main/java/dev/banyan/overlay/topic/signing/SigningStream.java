@@ -103,7 +103,7 @@ final class SigningStream implements OutgoingStream {
     }
 
     @Override
-    public synchronized void requestReceipt(long messageNumber, long unsignedEnd) {
+    public synchronized void requestReceipt(long messageNumber, long publisherEndOffset) {
         if (failed) {
             return;
         }
@@ -168,7 +168,7 @@ final class SigningStream implements OutgoingStream {
         }
         int signedCount = 0;
         if (!taken.isEmpty() && signingDirectory.requiresSignature(stream().topic())) {
-            signedCount = sign(taken);
+            signedCount = signAndWrite(taken);
         } else {
             synchronized (this) {
                 taken.forEach(this::writeUnsigned);
@@ -182,12 +182,12 @@ final class SigningStream implements OutgoingStream {
         return signedCount;
     }
 
-    private int sign(List<ByteBuf> taken) {
+    private int signAndWrite(List<ByteBuf> taken) {
         List<ByteBuffer> messages = new ArrayList<>();
         List<ByteBuf> batches = new ArrayList<>();
         try {
             taken.forEach(bytes -> messages.addAll(BatchWriter.split(bytes)));
-            new BatchWriter(stream(), this::signBatch).write(lastMessageNumber, messages, batches::add);
+            new BatchWriter(stream(), this::signContent).write(lastMessageNumber, messages, batches::add);
             long bytes = batches.stream().mapToLong(ByteBuf::readableBytes).sum();
             synchronized (this) {
                 signatureBytes +=
@@ -207,14 +207,14 @@ final class SigningStream implements OutgoingStream {
     }
 
     /** Signs a {@link BatchSignature#signedContent}, and records the certificate if the topic is stored. Blocks briefly. */
-    private Proof signBatch(byte[] content) {
+    private Proof signContent(byte[] content) {
         String node = stream().publisher().name();
         Proof proof = wiring.signatures().sign(MessageSignatures.Kind.TOPIC, wiring.group(), node, content);
         if (signingDirectory.isRestrictedSomewhere(stream().topic())
                 && !signingDirectory.hasRecorded(node, proof.signer())) {
             var _ = wiring.isStored().apply(stream().topic()).thenAccept(stored -> {
                 if (stored) {
-                    signingDirectory.record(proof.signer());
+                    signingDirectory.recordCertificate(proof.signer());
                 }
             });
         }
@@ -241,7 +241,7 @@ final class SigningStream implements OutgoingStream {
     }
 
     /** Converts an offset of the log to the publisher's offset, which excludes signatures. Messages count as written only together with their signature. */
-    private synchronized long unsignedOffset(long offset) {
+    private synchronized long toPublisherOffset(long offset) {
         while (!unwrittenSpans.isEmpty() && unwrittenSpans.element().to() <= offset) {
             writtenSignatureBytes = unwrittenSpans.remove().signatureBytes();
         }
@@ -256,7 +256,7 @@ final class SigningStream implements OutgoingStream {
     private final class StreamListener implements PublisherListener {
         @Override
         public void written(long offset) {
-            listener.written(unsignedOffset(offset));
+            listener.written(toPublisherOffset(offset));
         }
 
         @Override

@@ -75,7 +75,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     /** Oldest first. */
     private final Map<StreamId, StreamState> endedStreams = new LinkedHashMap<>();
 
-    private final DeliveredMessages delivered;
+    private final DeliveredMessages deliveredMarks;
     private long heldBytes;
     private long receivedBytes;
     private long passedBytes;
@@ -87,7 +87,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             Wiring wiring, SubscriberListener listener, Function<SubscriberListener, IncomingStreams> subscribe) {
         this.wiring = wiring;
         this.listener = listener;
-        this.delivered = new DeliveredMessages(wiring.endedMax(), wiring.clockSkew());
+        this.deliveredMarks = new DeliveredMessages(wiring.endedMax(), wiring.clockSkew());
         synchronized (this) {
             this.incoming = subscribe.apply(this);
         }
@@ -357,7 +357,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                 return refusal;
             }
             if (signature.last() <= lastPassed
-                    || (oldest.isEmpty() && delivered.isReplay(stream, signature.last(), publishedMicros))) {
+                    || (oldest.isEmpty() && deliveredMarks.isReplay(stream, signature.last(), publishedMicros))) {
                 return Optional.of(Refusal.of("it was delivered before; a member has replayed it"));
             }
             if (oldest.isPresent() && publishedMicros < oldest.getAsLong()) {
@@ -390,7 +390,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                 }
                 gapReason = GapReason.RELEASED;
                 lastPassed = run.last();
-                delivered.add(stream, run, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+                deliveredMarks.add(stream, run, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
                 pass(stream, Unpooled.wrappedBuffer(run.bytes()));
             }
             rejectionsCountedUpTo = 0;

@@ -33,7 +33,7 @@ record Chunk(long first, long last, long micros, long storedMillis, byte[] bytes
 
     /** The bytes that count against the size limit of a store. */
     long accountedBytes() {
-        return (long) bytes.length + MessageDatabase.ROW_BYTES;
+        return (long) bytes.length + MessageDatabase.CHUNK_OVERHEAD_BYTES;
     }
 
     /** Returns the messages numbered {@code from} to {@code to}, inclusive. That range must overlap this chunk. */

@@ -37,7 +37,7 @@ final class ChunkDeleter {
         FirstChunk firstChunk = found.getFirst();
         long lastDeleted = firstChunk.last();
         long publishedMicros = firstChunk.publishedMicros();
-        long size = firstChunk.bytes() + MessageDatabase.ROW_BYTES;
+        long size = firstChunk.bytes() + MessageDatabase.CHUNK_OVERHEAD_BYTES;
         long freed = size;
         Chunk chunkToSplit = upTo < lastDeleted ? readIntact(firstChunk.id()) : null;
         if (chunkToSplit == null) {

@@ -226,7 +226,7 @@ final class DurableNames {
     }
 
     private void save(String name, ReadPosition position, Runnable done, Consumer<String> failed) {
-        ReadPosition.Saved saved = position.save();
+        ReadPosition.Saved saved = position.toSaved();
         position.dirty = false;
         disk.execute(() -> {
             try {

@@ -59,7 +59,7 @@ public record DurableSettings(
 
     /** Whether the operator has set a limit. There is none by default, so that acknowledged messages are not deleted unasked. */
     private static boolean isLimited(Section topic, String key) {
-        return !topic.text(key, RetentionRule.NO_LIMIT).equals(RetentionRule.NO_LIMIT);
+        return !topic.text(key, RetentionRule.UNLIMITED_TEXT).equals(RetentionRule.UNLIMITED_TEXT);
     }
 
     private static List<RetentionRule> readRetention(
@@ -78,10 +78,10 @@ public record DurableSettings(
             }
             // Each of the two mistakes checked below would silently delete messages that the rule was meant to keep.
             String key = rule.pattern().key();
-            if (!storedPatterns.isEmpty() && !KnownStore.covers(storedPatterns, key, false)) {
+            if (!storedPatterns.isEmpty() && !KnownStore.anyPatternMatches(storedPatterns, key, false)) {
                 throw topic.invalid(RETENTION_KEY, "'" + text + "' matches no topic of " + topic.fullPath("durable"));
             }
-            if (KnownStore.covers(
+            if (KnownStore.anyPatternMatches(
                     rules.stream().map(earlier -> earlier.pattern().text()).toList(), key, true)) {
                 throw topic.invalid(
                         RETENTION_KEY,

@@ -166,7 +166,7 @@ final class DurableSurvey {
 
         LagMeasurement(String name, ReadPosition position) {
             this.name = name;
-            this.positionCopy = ReadPosition.restore(position.save());
+            this.positionCopy = ReadPosition.restore(position.toSaved());
             this.listing = new StoreListing(context, positionCopy, false, this);
         }
 

@@ -123,7 +123,7 @@ public final class DurableTopics implements PacketListener {
         service.ifStarted().ifPresent(storeService -> storeService.packetReturned(head));
     }
 
-    private boolean isUnused() {
+    private boolean hasNoService() {
         return service.ifStarted().isEmpty();
     }
 
@@ -136,7 +136,7 @@ public final class DurableTopics implements PacketListener {
     }
 
     private CompletableFuture<byte[]> exchangeStores(byte[] childStores) {
-        return childStores.length == 0 && isUnused()
+        return childStores.length == 0 && hasNoService()
                 ? CompletableFuture.completedFuture(new byte[0])
                 : service.get().exchangeWithChild(childStores, wiring.responseBytesMax());
     }
@@ -186,19 +186,19 @@ public final class DurableTopics implements PacketListener {
     }
 
     private byte[] exportStores(int bytesMax) {
-        return isUnused() ? new byte[0] : service.get().catalog.export(bytesMax);
+        return hasNoService() ? new byte[0] : service.get().catalog.export(bytesMax);
     }
 
     private CompletableFuture<Void> learnStores(String parent, StateMessage.Answer answer) {
         byte[] stores = answer.value().map(Value::bytes).orElse(new byte[0]);
-        return stores.length == 0 && isUnused()
+        return stores.length == 0 && hasNoService()
                 ? CompletableFuture.completedFuture(null)
                 : service.get().learnFromParent(parent, stores);
     }
 
     /** Opens a subscription that reads from the stores. Returns empty if live streams alone serve the request. */
     public Optional<StoredSubscription> subscribe(ReplayRequest request) {
-        if (isUnused() && !request.needsStore()) {
+        if (hasNoService() && !request.needsStore()) {
             return Optional.empty();
         }
         StoreContext context = service.get().context;
@@ -258,7 +258,7 @@ public final class DurableTopics implements PacketListener {
 
     /** Returns the topic patterns that the online stores keep, sorted. */
     public List<String> storedPatterns() {
-        return isUnused()
+        return hasNoService()
                 ? List.of()
                 : wiring.tables().reservedTable(TABLE, TopicCodec.cbor(KnownStore.class)).all().stream()
                         .filter(store -> store.alive() && store.value().isValid())
@@ -271,12 +271,12 @@ public final class DurableTopics implements PacketListener {
     /** Returns a test of whether a known node stores the topic: cheap enough to run per batch, but not thread-safe. */
     public BooleanSupplier storedCheck(String topic) {
         Lazy<BooleanSupplier> known = new Lazy<>(() -> service.get().catalog.hasStoreTest(topic));
-        return () -> !isUnused() && known.get().getAsBoolean();
+        return () -> !hasNoService() && known.get().getAsBoolean();
     }
 
     /** Returns whether a known node stores the topic. */
     public CompletionStage<Boolean> isStored(String topic) {
-        return isUnused()
+        return hasNoService()
                 ? CompletableFuture.completedStage(false)
                 : CompletableFuture.supplyAsync(
                         () -> !service.get().catalog.storesOf(topic).isEmpty(),
@@ -340,6 +340,6 @@ public final class DurableTopics implements PacketListener {
     /** Ends all work, because the node has left the group. Idempotent. */
     public CompletableFuture<Void> stop() {
         service.whenStarted(storeService -> storeService.stop());
-        return isUnused() ? CompletableFuture.completedFuture(null) : service.get().closed;
+        return hasNoService() ? CompletableFuture.completedFuture(null) : service.get().closed;
     }
 }

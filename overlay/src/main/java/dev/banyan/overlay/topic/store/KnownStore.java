@@ -83,16 +83,16 @@ record KnownStore(
 
     /** Whether it stores any topic that matches {@code key}, a topic name or an encoded pattern. */
     boolean storesAnyOf(String key) {
-        return covers(patterns, key, false);
+        return anyPatternMatches(patterns, key, false);
     }
 
     /** Whether it stores every topic that matches {@code key}, a topic name or an encoded pattern. */
     boolean storesAllOf(String key) {
-        return covers(patterns, key, true);
+        return anyPatternMatches(patterns, key, true);
     }
 
     /** Whether one of the patterns matches all topics that {@code key} matches or, if {@code all} is false, at least one of those topics. */
-    static boolean covers(List<String> patterns, String key, boolean all) {
+    static boolean anyPatternMatches(List<String> patterns, String key, boolean all) {
         return patterns.stream()
                 .map(TopicFilter::new)
                 .anyMatch(pattern -> all ? pattern.covers(key) : pattern.overlaps(key));

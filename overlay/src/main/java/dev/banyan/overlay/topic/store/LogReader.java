@@ -66,6 +66,7 @@ final class LogReader {
 
     /** The stamp that was last passed to {@link Owner#deliveredUpTo}. */
     private long allAnsweredUpToStamp;
+
     private boolean caughtUp;
     /** Whether the current round has reached the end of all logs. */
     private boolean exhausted;

@@ -61,20 +61,20 @@ final class LossNotices {
      *
      * @param complete whether every awaited store has responded in this pass
      * @param allListed whether the replay is running, and every awaited store has finished its listing
-     * @param unlisted the stores whose listing is still outstanding
+     * @param pendingStores the stores whose listing is still outstanding
      */
-    void passEnded(boolean complete, boolean allListed, boolean replaying, List<KnownStore> unlisted) {
+    void passEnded(boolean complete, boolean allListed, boolean replaying, List<KnownStore> pendingStores) {
         if (complete || allListed) {
             reportLostStores(replaying, complete);
         }
         if (deferred) {
             boolean fullyStored = context.catalog.isFullyStored(position.key);
-            boolean unrecoverable = unlisted.isEmpty()
+            boolean unrecoverable = pendingStores.isEmpty()
                     ? !hasContinuousStore()
-                    : !replaying && !unlisted.stream().allMatch(context::isAwaited);
+                    : !replaying && !pendingStores.stream().allMatch(context::isAwaited);
             if (!fullyStored || unrecoverable) {
-                report(fullyStored && unlisted.isEmpty());
-            } else if (unlisted.isEmpty()) {
+                report(fullyStored && pendingStores.isEmpty());
+            } else if (pendingStores.isEmpty()) {
                 deferred = false;
             }
         }

@@ -63,6 +63,7 @@ final class MergedStream {
     boolean storeOnline;
     /** Whether live delivery of the stream has started, and has not ended. */
     boolean live;
+
     boolean publisherLost;
     GapReason gapReason = GapReason.RELEASED;
 

@@ -23,12 +23,13 @@ final class MessageDatabase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MessageDatabase.class);
 
     /** The overhead of a chunk's rows and index entries, which counts against the size limit. */
-    static final int ROW_BYTES = 256;
+    static final int CHUNK_OVERHEAD_BYTES = 256;
 
     /** No further chunk or stream is added to a response once its content has reached this size. */
     private static final int RESPONSE_BYTES = 256 << 10;
     /** A listing that asks for content includes the messages of streams up to this size. */
     private static final int INLINE_BYTES_MAX = 4 << 10;
+
     private static final int PAGE_STREAMS_MAX = 512;
     private static final int PAGE_MARKS_MAX = 1024;
 

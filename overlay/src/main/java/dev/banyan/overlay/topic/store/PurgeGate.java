@@ -142,7 +142,7 @@ final class PurgeGate {
 
     /** Raises the clock above the stamp; otherwise the purge would cover future messages. Returns a refusal if the stamp is too far ahead. */
     private Optional<String> raiseClockAbove(Purge purge) {
-        boolean isStoredHere = KnownStore.covers(host.settings().patterns(), purge.key(), false);
+        boolean isStoredHere = KnownStore.anyPatternMatches(host.settings().patterns(), purge.key(), false);
         clock.observe(purge.stamp(), isStoredHere ? host.permissions().clockSkew() : Duration.ZERO);
         return purge.stamp() < clock.next() ? Optional.empty() : Optional.of(STAMP_AHEAD);
     }

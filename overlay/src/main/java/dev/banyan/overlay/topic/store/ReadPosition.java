@@ -133,7 +133,7 @@ final class ReadPosition {
         return position;
     }
 
-    Saved save() {
+    Saved toSaved() {
         return new Saved(
                 VERSION,
                 key,

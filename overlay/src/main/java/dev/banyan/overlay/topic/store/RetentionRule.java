@@ -21,7 +21,7 @@ public record RetentionRule(TopicFilter pattern, Duration maxAge, long maxBytes,
     static final long UNLIMITED = Long.MAX_VALUE;
 
     /** The configuration value for no limit. */
-    static final String NO_LIMIT = "unlimited";
+    static final String UNLIMITED_TEXT = "unlimited";
 
     static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE / 2);
 
@@ -53,7 +53,7 @@ public record RetentionRule(TopicFilter pattern, Duration maxAge, long maxBytes,
         try {
             return new RetentionRule(
                     new TopicFilter(form.group(1)),
-                    NO_LIMIT.equals(values.get(AGE))
+                    UNLIMITED_TEXT.equals(values.get(AGE))
                             ? FOREVER
                             : limits.has(AGE) ? limits.positiveDuration(AGE) : defaultAge,
                     limits.has(BYTES) ? limits.bytesBetween(bytesMin, DurableSettings.BYTES_MAX, BYTES) : UNLIMITED,

@@ -75,11 +75,11 @@ final class RoutedRequests {
     }
 
     void received(Destination.Path from, long callId, StoreMessage message, int bytes) {
-        Request known = waiting.getOrDefault(callId, running.get(callId));
+        Request unanswered = waiting.getOrDefault(callId, running.get(callId));
         Request answered = sending.get(callId);
-        if (known != null) {
-            known.from = from;
-            known.receivedNanos = host.nanos();
+        if (unanswered != null) {
+            unanswered.from = from;
+            unanswered.receivedNanos = host.nanos();
             if (waiting.containsKey(callId)
                     && (readingCount == 0 || !host.hasElapsed(STALL_TIMEOUT, readProgressNanos))) {
                 sender.sendControl(from, Segment.PENDING, callId);

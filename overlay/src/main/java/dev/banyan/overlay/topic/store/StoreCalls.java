@@ -161,8 +161,8 @@ final class StoreCalls implements StoreClient {
     }
 
     @Override
-    public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
-        Call call = new Call(++lastId, store, request, response);
+    public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> onResponse) {
+        Call call = new Call(++lastId, store, request, onResponse);
         if (!call.storeAddress().equals(localAddress) && listedStores.mustSign(store.node(), request)) {
             call.challenge = ResponseSignatures.challenge(request);
         }

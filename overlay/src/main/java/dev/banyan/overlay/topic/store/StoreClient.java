@@ -6,5 +6,5 @@ import java.util.function.Consumer;
 @FunctionalInterface
 interface StoreClient {
     /** Calls back once, later, on the loop, with the response, or {@link StoreMessage.Failed} if none arrives. */
-    void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response);
+    void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> onResponse);
 }

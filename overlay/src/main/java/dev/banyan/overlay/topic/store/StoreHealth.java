@@ -37,7 +37,7 @@ final class StoreHealth {
     }
 
     /** Clears any other failure. Called after each successful round of the store's periodic maintenance. */
-    synchronized void expirySucceeded() {
+    synchronized void maintenanceSucceeded() {
         otherFailure = "";
     }
 

@@ -29,7 +29,7 @@ final class StoreRepair {
     private @Nullable Runnable nextStep = this::startRound;
     private long pauseStartNanos;
     private long marksCopiedUpTo;
-    private long storeId;
+    private long roundStoreId;
     /** The revision after which the current page begins. */
     private long listedAfter;
 
@@ -57,7 +57,7 @@ final class StoreRepair {
 
     /** Accesses the database. Restarts the round if that fails, or if the database has been replaced since the round began. */
     private <T> void access(TopicStore.Access<T> access, Consumer<T> result) {
-        long id = storeId;
+        long id = roundStoreId;
         store.<Runnable>access(
                 database -> {
                     if (database.id() != id) {
@@ -71,7 +71,7 @@ final class StoreRepair {
     }
 
     private void startRound() {
-        storeId = store.id();
+        roundStoreId = store.id();
         access(database -> database.copiedStamp(progressKey), this::readLog);
     }
 

@@ -27,7 +27,7 @@ final class StoreScrubber {
     private long passStartMillis;
 
     /** The value of {@link #UNSCRUBBED} when the current pass began; 0 if the pass completes no purge. */
-    private long passPurges;
+    private long unscrubbedAtPass;
 
     /** The page at which the current pass continues; 0 if there is no pass. */
     private long nextPage;
@@ -49,12 +49,12 @@ final class StoreScrubber {
      */
     boolean step(long nowMillis, long deletions, boolean allPurgedDeleted) throws SQLException {
         passStartMillis = passStartMillis == 0 ? nowMillis : passStartMillis;
-        long purges = allPurgedDeleted ? counters.get(UNSCRUBBED) : 0;
+        long unscrubbed = allPurgedDeleted ? counters.get(UNSCRUBBED) : 0;
         boolean isPeriodicPassDue =
                 deletions != deletionsAtPass && Math.abs(nowMillis - passStartMillis) >= PASS_INTERVAL_MILLIS;
-        if (purges > passPurges || (nextPage == 0 && (purges > 0 || isPeriodicPassDue))) {
+        if (unscrubbed > unscrubbedAtPass || (nextPage == 0 && (unscrubbed > 0 || isPeriodicPassDue))) {
             nextPage = UnusedSpace.FIRST_MAP_PAGE;
-            passPurges = purges;
+            unscrubbedAtPass = unscrubbed;
             deletionsAtPass = deletions;
             passStartMillis = nowMillis;
         }
@@ -78,14 +78,14 @@ final class StoreScrubber {
 
     private void continuePass() throws SQLException {
         nextPage = UnusedSpace.clear(sql, nextPage);
-        if (nextPage == 0 && passPurges > 0) {
+        if (nextPage == 0 && unscrubbedAtPass > 0) {
             // Write something, so that the following checkpoint syncs the file, including the cleared pages.
             counters.add("scrubs", 1);
             sql.truncateWal();
-            if (counters.get(UNSCRUBBED) == passPurges) {
+            if (counters.get(UNSCRUBBED) == unscrubbedAtPass) {
                 counters.set(UNSCRUBBED, 0);
             }
-            passPurges = 0;
+            unscrubbedAtPass = 0;
         }
     }
 }

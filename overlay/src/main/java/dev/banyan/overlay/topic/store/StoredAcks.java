@@ -38,12 +38,12 @@ public final class StoredAcks implements StoreContext.Activity {
         StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "", 0);
         boolean isRequestOutstanding;
 
-        /** Like {@link #failure}, but kept until the next response, so that a timeout can report the cause. */
+        /** Like {@link #failureSinceTick}, but kept until the next response, so that a timeout can report the cause. */
         String lastFailure = "";
 
         /** The cause of the last request's failure, until the next tick repeats the request. */
         @Nullable
-        String failure;
+        String failureSinceTick;
 
         boolean has(PendingRange range) {
             return confirmed.synced().contains(range.from(), range.to());
@@ -152,7 +152,7 @@ public final class StoredAcks implements StoreContext.Activity {
             isRegistered = false;
             context.remove(this);
         }
-        replicas.values().forEach(replica -> replica.failure = null);
+        replicas.values().forEach(replica -> replica.failureSinceTick = null);
         replicas.forEach(this::requestConfirmation);
     }
 
@@ -252,7 +252,7 @@ public final class StoredAcks implements StoreContext.Activity {
     }
 
     private void requestConfirmation(KnownStore store, Replica replica) {
-        if (replica.isRequestOutstanding || replica.failure != null || !store.online()) {
+        if (replica.isRequestOutstanding || replica.failureSinceTick != null || !store.online()) {
             return;
         }
         undecided.stream()
@@ -265,11 +265,11 @@ public final class StoredAcks implements StoreContext.Activity {
                         if (response instanceof StoreMessage.Confirmed confirmed) {
                             replica.confirmed = confirmed;
                         } else {
-                            replica.failure = response instanceof StoreMessage.Failed failed
+                            replica.failureSinceTick = response instanceof StoreMessage.Failed failed
                                     ? failed.cause()
                                     : "its response is invalid";
                         }
-                        replica.lastFailure = Objects.requireNonNullElse(replica.failure, "");
+                        replica.lastFailure = Objects.requireNonNullElse(replica.failureSinceTick, "");
                         advance();
                     });
                 });

@@ -14,7 +14,7 @@ final class SurplusMessages {
     /** A mark up to the number {@code last}, with its stream's row ID, first stored number and last number. */
     private record Mark(long stream, long last, long head, long streamLast) {}
 
-    private final Sqlite database;
+    private final Sqlite sql;
     private final DurableSettings settings;
 
     // The surplus that hiddenUpTo last found, cached because one response covers many streams of a topic.
@@ -22,8 +22,8 @@ final class SurplusMessages {
     private long cachedChanges;
     private Map<Long, Long> cachedSurplus = Map.of();
 
-    SurplusMessages(Sqlite database, DurableSettings settings) {
-        this.database = database;
+    SurplusMessages(Sqlite sql, DurableSettings settings) {
+        this.sql = sql;
         this.settings = settings;
     }
 
@@ -31,7 +31,7 @@ final class SurplusMessages {
     List<String> topicsWithSurplus(String after, int limit) throws SQLException {
         List<String> topics = new ArrayList<>();
         for (int rule = 1; rule <= settings.retention().size(); rule++) {
-            topics.addAll(database.query(
+            topics.addAll(sql.query(
                     "SELECT topic FROM topic_counts INDEXED BY counts WHERE rule = ? AND messages > ? AND topic > ? ORDER BY topic LIMIT ?",
                     row -> row.getString(1),
                     rule,
@@ -47,7 +47,7 @@ final class SurplusMessages {
         if (settings.retention().isEmpty()) {
             return 0;
         }
-        long changes = database.queryLong("SELECT total_changes()");
+        long changes = sql.queryLong("SELECT total_changes()");
         if (changes != cachedChanges || !topic.equals(cachedTopic)) {
             cachedSurplus = find(topic, Long.MAX_VALUE);
             cachedTopic = topic;
@@ -58,13 +58,13 @@ final class SurplusMessages {
 
     /** Maps each stream's row ID to its last surplus message number up to this stamp. May find too few messages. */
     Map<Long, Long> find(String topic, long stampMax) throws SQLException {
-        long surplus = database.queryLong("SELECT messages FROM topic_counts WHERE topic = ?", topic)
+        long surplus = sql.queryLong("SELECT messages FROM topic_counts WHERE topic = ?", topic)
                 - settings.rule(settings.ruleNumberOf(topic)).maxMessages();
         Map<Long, Long> upTo = new LinkedHashMap<>();
         if (surplus <= 0) {
             return upTo;
         }
-        List<Mark> marks = database.query(
+        List<Mark> marks = sql.query(
                 """
                 SELECT stream, marks.last, head, streams.last FROM marks INDEXED BY topic_log CROSS JOIN streams ON streams.id = stream
                 WHERE marks.topic = (SELECT id FROM topics WHERE name = ?1) AND marks.last >= head AND stamp <= ?2

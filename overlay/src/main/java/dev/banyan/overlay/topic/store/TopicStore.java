@@ -270,18 +270,18 @@ final class TopicStore {
             heldReads.add(() -> serve(request, caller));
             return;
         }
-        Consumer<StoreMessage> response = message -> {
+        Consumer<StoreMessage> respond = message -> {
             requestCount--;
             caller.accept(message);
         };
-        Consumer<String> failed = cause -> response.accept(new StoreMessage.Failed(cause));
+        Consumer<String> respondWithFailure = cause -> respond.accept(new StoreMessage.Failed(cause));
         String unavailable = file.unavailableReason();
         if (++requestCount > REQUESTS_MAX) {
-            host.loop().execute(() -> failed.accept("it has more than " + REQUESTS_MAX + " requests"));
+            host.loop().execute(() -> respondWithFailure.accept("it has more than " + REQUESTS_MAX + " requests"));
         } else if (!unavailable.isEmpty() && !(request instanceof StoreMessage.RaiseClock)) {
             // Bypass the disk thread, which may be busy salvaging a damaged database.
             host.loop()
-                    .execute(() -> response.accept(
+                    .execute(() -> respond.accept(
                             request instanceof StoreMessage.Confirm confirm
                                     ? new StoreMessage.Confirmed(
                                             NumberRanges.NONE, confirm.to(), unavailable, clock().next())
@@ -289,36 +289,36 @@ final class TopicStore {
         } else if (request instanceof StoreMessage.ListStreams list) {
             access(
                     database -> database.list(list, epochRun, host.millis()).withUnwritten(!unwritten.isEmpty()),
-                    response,
-                    failed);
+                    respond,
+                    respondWithFailure);
         } else if (request instanceof StoreMessage.Read read) {
-            access(database -> database.read(read), response, failed);
+            access(database -> database.read(read), respond, respondWithFailure);
         } else if (request instanceof StoreMessage.ReadMany reads) {
-            access(database -> database.read(reads), response, failed);
+            access(database -> database.read(reads), respond, respondWithFailure);
         } else if (request instanceof StoreMessage.ReadLog read) {
-            access(database -> database.readLog(read), response, failed);
+            access(database -> database.readLog(read), respond, respondWithFailure);
         } else if (request instanceof StoreMessage.FindStamps find) {
-            access(database -> database.findStamps(find), response, failed);
+            access(database -> database.findStamps(find), respond, respondWithFailure);
         } else if (request instanceof StoreMessage.FindNumbers find) {
-            access(database -> database.findNumbers(find), response, failed);
+            access(database -> database.findNumbers(find), respond, respondWithFailure);
         } else if (request instanceof StoreMessage.ListPurges list) {
-            access(database -> database.purges().list(list), response, failed);
+            access(database -> database.purges().list(list), respond, respondWithFailure);
         } else if (request instanceof StoreMessage.ApplyPurges apply) {
-            access(database -> purge(database, apply), response, failed);
+            access(database -> purge(database, apply), respond, respondWithFailure);
         } else if (request instanceof StoreMessage.ClaimKey claim) {
-            access(database -> claim(database, claim), response, failed);
+            access(database -> claim(database, claim), respond, respondWithFailure);
         } else if (request instanceof StoreMessage.RaiseClock raise) {
             clock().observe(raise.micros());
-            host.loop().execute(() -> response.accept(new StoreMessage.Clock(clock().next())));
+            host.loop().execute(() -> respond.accept(new StoreMessage.Clock(clock().next())));
         } else if (request instanceof StoreMessage.Confirm confirm) {
-            PendingConfirm pendingConfirm = new PendingConfirm(confirm, host.nanos(), response);
+            PendingConfirm pendingConfirm = new PendingConfirm(confirm, host.nanos(), respond);
             disk.execute(() -> {
                 if (!tryAnswer(pendingConfirm)) {
                     pendingConfirms.add(pendingConfirm);
                 }
             });
         } else {
-            host.loop().execute(() -> failed.accept("it does not know the request"));
+            host.loop().execute(() -> respondWithFailure.accept("it does not know the request"));
         }
     }
 
@@ -399,7 +399,7 @@ final class TopicStore {
                                         StoreExpiry.TOMBSTONES_MAX);
                         more |= database.keys().expire(host.millis(), MessageKeys.KEYS_MAX);
                         heartbeat();
-                        health.expirySucceeded();
+                        health.maintenanceSucceeded();
                         return more;
                     },
                     this::maintain,

@@ -34,7 +34,7 @@ final class TurnQueue {
         boolean retry;
 
         long upTo;
-        boolean prefetched;
+        boolean skipsPrefetch;
         List<Chunk> content = List.of();
 
         Turn(MergedStream stream, long from, long upTo, boolean live) {
@@ -144,7 +144,7 @@ final class TurnQueue {
             for (MergedStream stream : stalled) {
                 Turn turn = new Turn(stream, stream.deliveredUpTo + 1, stream.nonLiveQueuedUpTo, false);
                 turn.retry = true;
-                turn.prefetched = true;
+                turn.skipsPrefetch = true;
                 append(turn);
             }
         }
@@ -170,13 +170,13 @@ final class TurnQueue {
                 stall(turn);
             } else if (output.deliveredBytes >= grantedBytes) {
                 return;
-            } else if ((stream.bookmark.beforeStartTime || !stream.reportPurgedAsGap()) && !sendFromMemory(turn)) {
+            } else if ((stream.bookmark.beforeStartTime || !stream.reportPurgedAsGap()) && !deliverFromMemory(turn)) {
                 fillHole(turn);
             }
         }
     }
 
-    private static boolean sendFromMemory(Turn turn) {
+    private static boolean deliverFromMemory(Turn turn) {
         List<Chunk> content = turn.content;
         turn.content = List.of();
         content.forEach(chunk -> turn.stream.deliver(chunk, turn.upTo));
@@ -199,7 +199,7 @@ final class TurnQueue {
     private void fillHole(Turn turn) {
         MergedStream stream = turn.stream;
         if (stream.hasStore) {
-            if (turn.prefetched || !prefetch(turn)) {
+            if (turn.skipsPrefetch || !prefetch(turn)) {
                 search(turn);
             }
         } else if (stream.bookmark.beforeStartTime && stream.live && stream.holeEnd() == stream.bookmark.highestKnown) {
@@ -219,7 +219,7 @@ final class TurnQueue {
      * store is responsive.
      */
     private boolean prefetch(Turn first) {
-        first.prefetched = true;
+        first.skipsPrefetch = true;
         KnownStore store = context.responsiveStores(first.stream.bookmark.stream.topic()).stream()
                 .findFirst()
                 .orElse(null);
@@ -231,7 +231,7 @@ final class TurnQueue {
         List<Turn> batch = turns.stream()
                 .limit(StoreMessage.BATCH_MAX)
                 .filter(turn ->
-                        turn.equals(first) || (turn.hasStore && !turn.live && !turn.prefetched && !turn.isDone()))
+                        turn.equals(first) || (turn.hasStore && !turn.live && !turn.skipsPrefetch && !turn.isDone()))
                 .filter(turn -> !turn.stream.bookmark.beforeStartTime || seekingStart.add(turn.stream))
                 .toList();
         List<StoreMessage.Read> reads = batch.stream()
@@ -246,7 +246,7 @@ final class TurnQueue {
                 response -> handleResponse(() -> {
                     if (response instanceof StoreMessage.Contents found) {
                         for (int i = 0; i < found.contents().size(); i++) {
-                            batch.get(i).prefetched = true;
+                            batch.get(i).skipsPrefetch = true;
                             batch.get(i).content = found.contents().get(i).chunks();
                             batch.get(i).stream.skipTo(found.contents().get(i).tooEarly());
                         }
@@ -315,9 +315,9 @@ final class TurnQueue {
     /** Delivers each turn's messages that are in memory and follow without a hole, ignoring the granted bytes. */
     void flush() {
         for (Turn turn : turns) {
-            boolean sending = true;
-            while (sending) {
-                sending = !turn.isDone() && sendFromMemory(turn);
+            boolean delivering = true;
+            while (delivering) {
+                delivering = !turn.isDone() && deliverFromMemory(turn);
             }
         }
     }

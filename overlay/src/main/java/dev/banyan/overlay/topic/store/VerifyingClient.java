@@ -33,14 +33,14 @@ final class VerifyingClient implements StoreClient {
     }
 
     @Override
-    public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
+    public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> onResponse) {
         if (host.permissions().publishers().isEmpty()) {
-            client.ask(store, request, response);
+            client.ask(store, request, onResponse);
         } else if (request instanceof StoreMessage.Read read
                 && verifier.restricts(read.stream().topic())) {
-            new Verification(store, read).ask(read, response);
+            new Verification(store, read).ask(read, onResponse);
         } else {
-            client.ask(store, request, unverified -> response.accept(verified(store, request, unverified)));
+            client.ask(store, request, unverified -> onResponse.accept(verified(store, request, unverified)));
         }
     }
 
@@ -135,10 +135,10 @@ final class VerifyingClient implements StoreClient {
             return trusted && storedMillis > 0 ? Instant.ofEpochMilli(storedMillis) : Instant.MAX;
         }
 
-        void ask(StoreMessage.Read request, Consumer<StoreMessage> response) {
+        void ask(StoreMessage.Read request, Consumer<StoreMessage> onResponse) {
             client.ask(store, request, answer -> {
                 if (!(answer instanceof StoreMessage.Content content)) {
-                    response.accept(answer);
+                    onResponse.accept(answer);
                     return;
                 }
                 long before = lastReceived;
@@ -147,9 +147,9 @@ final class VerifyingClient implements StoreClient {
                     ask(
                             new StoreMessage.Read(
                                     read.stream(), lastReceived + 1, lastReceived + READ_AHEAD, StoreMessage.ANY_TIME),
-                            response);
+                            onResponse);
                 } else {
-                    response.accept(result());
+                    onResponse.accept(result());
                 }
             });
         }

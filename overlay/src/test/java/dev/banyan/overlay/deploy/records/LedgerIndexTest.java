@@ -28,7 +28,7 @@ class LedgerIndexTest {
                 records.stream().filter(id -> id.author().equals(author)).count() < QUOTA,
                 LedgerIndex::new);
         slot.ifPresent(chosen -> {
-            RecordId id = new RecordId(author, chosen.key());
+            RecordId id = new RecordId(author, chosen.recordKey());
             records.add(id);
             index.put(id, Optional.of(new LedgerCodec.Entry("main", key, ledger, chosen.tombstones())));
         });

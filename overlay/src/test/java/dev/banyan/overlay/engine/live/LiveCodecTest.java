@@ -85,7 +85,7 @@ class LiveCodecTest {
         List<TopicInterest> wishes = numbers(i -> new TopicInterest("topic " + i, i % 2 == 0));
         List<TopicInterest> wishesBack = new ArrayList<>();
         for (LiveFrame frame : cut(new LiveFrame.Interest(wishes))) {
-            wishesBack.addAll(((LiveFrame.Interest) frame).wishes());
+            wishesBack.addAll(((LiveFrame.Interest) frame).interests());
         }
         assertThat(wishesBack).isEqualTo(wishes);
 
@@ -143,7 +143,7 @@ class LiveCodecTest {
     @Tag("long")
     void thePartsOfAReportAddUpToNoMoreThanTheLimit() throws LiveFormatException {
         ByteBuf part = codec.encode(LiveFrameSamples.largeReport(1000), VERSION).get(0);
-        for (int i = 0; i < LiveCodec.REPORT_BYTES_MAX / part.readableBytes(); i++) {
+        for (int i = 0; i < LiveCodec.SPLIT_FRAME_BYTES_MAX / part.readableBytes(); i++) {
             assertThat(decoder.decode(part)).isNull();
         }
         assertRefused(part, "at most 33554432 are allowed");

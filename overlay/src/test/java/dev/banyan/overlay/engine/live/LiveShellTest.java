@@ -208,7 +208,7 @@ class LiveShellTest {
         public void close(String reason) {}
 
         @Override
-        public void fail(LinkReason reason, String detail) {
+        public void closeWithError(LinkReason reason, String detail) {
             failures.add(reason);
         }
 

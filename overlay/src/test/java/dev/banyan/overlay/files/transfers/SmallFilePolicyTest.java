@@ -21,14 +21,14 @@ class SmallFilePolicyTest {
     @Test
     void aSaturatedSlowUplinkExcludesAllFilesForAnHour() {
         files.recordRate(new AccessRate(0, 90_000_000, false), false);
-        assertThat(files.isLanFast()).isTrue();
+        assertThat(files.isNotKnownToBeSlow()).isTrue();
 
         files.recordRate(new AccessRate(0, 90_000_000, true), false);
         nowNanos += Duration.ofMinutes(59).toNanos();
-        assertThat(files.isLanFast()).isFalse();
+        assertThat(files.isNotKnownToBeSlow()).isFalse();
 
         nowNanos += Duration.ofMinutes(1).toNanos();
-        assertThat(files.isLanFast()).isTrue();
+        assertThat(files.isNotKnownToBeSlow()).isTrue();
     }
 
     @Test
@@ -36,7 +36,7 @@ class SmallFilePolicyTest {
         files.recordRate(new AccessRate(0, 90_000_000, true), false);
         files.recordRate(new AccessRate(0, 900_000_000, true), false);
 
-        assertThat(files.isLanFast()).isTrue();
+        assertThat(files.isNotKnownToBeSlow()).isTrue();
     }
 
     @Test

@@ -60,7 +60,7 @@ class LinkLivenessTest {
     @Test
     void aPeerThatHasRecoveredIsGivenTheUsualTime() {
         liveness.onPong(0, LinkLiveness.STARVED);
-        liveness.onPong(0, LinkLiveness.RECOVERED);
+        liveness.onPong(0, LinkLiveness.NO_LONGER_STARVED);
 
         assertThat(runUntil(0, 20_000 * MS)).endsWith("GIVE_UP@3000");
     }

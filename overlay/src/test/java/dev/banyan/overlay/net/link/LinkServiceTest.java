@@ -477,7 +477,7 @@ class LinkServiceTest {
         try (Node a = new Node("a", "");
                 Node b = new Node("b", "")) {
             Recorder dialled = open(a, b, BULK);
-            b.accepted.link().fail(LinkReason.MALFORMED_FRAME, "a have-map of -3 chunks");
+            b.accepted.link().closeWithError(LinkReason.MALFORMED_FRAME, "a have-map of -3 chunks");
             assertThat(dialled.end().cause()).contains("MALFORMED_FRAME", "a have-map of -3 chunks");
             assertThat(dialled.end().processGone()).isFalse();
             assertThat(b.service.counters().ended(LinkReason.MALFORMED_FRAME)).isEqualTo(1);

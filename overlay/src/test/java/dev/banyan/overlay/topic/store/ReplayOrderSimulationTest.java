@@ -194,7 +194,7 @@ class ReplayOrderSimulationTest {
         Reader reader = new Reader(named, ReplayRequest::newPosition);
         for (int round = 0; round < 3; round++) {
             runAWhile();
-            ReadPosition.Saved saved = reader.stop().position.save();
+            ReadPosition.Saved saved = reader.stop().position.toSaved();
             if (round == 1) {
                 world.startStore("c");
             }

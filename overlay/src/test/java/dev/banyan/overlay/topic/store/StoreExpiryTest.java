@@ -251,7 +251,7 @@ class StoreExpiryTest {
             int topic = random.nextInt(numbers.length);
             Chunk chunk = text(++numbers[topic], "secret" + topic + "x".repeat(random.nextInt(bytesMax)));
             updates.add(StoreUpdate.ofChunk(key("t" + topic, topic), chunk));
-            bytes += chunk.bytes().length + MessageDatabase.ROW_BYTES;
+            bytes += chunk.bytes().length + MessageDatabase.CHUNK_OVERHEAD_BYTES;
         }
         rig.write("a", updates);
         for (int topic = 0; topic < numbers.length; topic++) {

@@ -162,8 +162,8 @@ class StoreSpaceTest {
                             MESSAGE_BYTES);
                     sql.update(
                             "UPDATE streams SET messages = messages + 1, bytes = bytes + ?",
-                            MESSAGE_BYTES + MessageDatabase.ROW_BYTES);
-                    new StoreCounters(sql).add("bytes", MESSAGE_BYTES + MessageDatabase.ROW_BYTES);
+                            MESSAGE_BYTES + MessageDatabase.CHUNK_OVERHEAD_BYTES);
+                    new StoreCounters(sql).add("bytes", MESSAGE_BYTES + MessageDatabase.CHUNK_OVERHEAD_BYTES);
                 }
             });
         }

@@ -61,7 +61,7 @@ class StreamMergerTest {
     private void subscribe(ListenOptions options, StartAt start, long credit) {
         ReplayRequest request = new ReplayRequest(
                 new TopicFilter(pattern).key(), options, start, SlowPolicy.DEMOTE, 100, new Listener());
-        position = position == null ? request.newPosition() : ReadPosition.restore(position.save());
+        position = position == null ? request.newPosition() : ReadPosition.restore(position.toSaved());
         merger = new StreamMerger(rig.context, position, request, start, () -> {});
         merger.grant(credit);
         merger.ready();
@@ -473,7 +473,7 @@ class StreamMergerTest {
         pass(A_PASS);
 
         assertThat(position.bookmarks()).isEmpty();
-        assertThat(position.save().finished()).hasSize(count / Long.SIZE + 1);
+        assertThat(position.toSaved().finished()).hasSize(count / Long.SIZE + 1);
         assertThat(heard.size()).isEqualTo(count + 1);
     }
 

@@ -259,7 +259,7 @@ class TopicStoreTest {
     "cursors":[{"store":7,"revision":1,"forgotten":0,"epoch":{"run":3,"outages":1}}],"bookmarks":[],"finished":[]}""");
         DurableNames names = new DurableNames(rig.context.host, Runnable::run);
         ReadPosition.Saved intact =
-                names.claim("billing", "orders.eu").orElseThrow().save();
+                names.claim("billing", "orders.eu").orElseThrow().toSaved();
         names.release("billing", new CompletableFuture<>());
 
         FileDamage.forEach(
@@ -267,7 +267,7 @@ class TopicStoreTest {
                 () -> assertThat(new DurableNames(rig.context.host, Runnable::run)
                                 .positions()
                                 .values())
-                        .allSatisfy(position -> assertThat(position.save()).isEqualTo(intact)));
+                        .allSatisfy(position -> assertThat(position.toSaved()).isEqualTo(intact)));
         assertThat(new DurableNames(rig.context.host, Runnable::run).positions())
                 .containsOnlyKeys("billing");
     }

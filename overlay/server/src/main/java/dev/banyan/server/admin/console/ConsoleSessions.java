@@ -47,7 +47,7 @@ public final class ConsoleSessions {
     }
 
     /** A session that has just begun, with the credentials that its requests must present. */
-    public record NewSession(Credentials proof, Scope scope) {}
+    public record NewSession(Credentials credentials, Scope scope) {}
 
     public ConsoleSessions() {
         this(System::nanoTime);

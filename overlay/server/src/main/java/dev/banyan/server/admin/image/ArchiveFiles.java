@@ -195,7 +195,7 @@ final class ArchiveFiles {
                 diskClaim.beforeWrite(count);
                 out.write(buffer, 0, count);
             }
-            return new Stored(Sha256.text(digest.digest()), bytes, path);
+            return new Stored(Sha256.formatDigest(digest.digest()), bytes, path);
         }
     }
 

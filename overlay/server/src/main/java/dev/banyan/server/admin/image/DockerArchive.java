@@ -108,7 +108,7 @@ final class DockerArchive {
             try (InputStream plain = files.uncompressed(gzip)) {
                 plain.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             }
-            known = Sha256.text(digest.digest());
+            known = Sha256.formatDigest(digest.digest());
             diffIdsByDigest.put(layer.digest(), known);
         }
         return known;

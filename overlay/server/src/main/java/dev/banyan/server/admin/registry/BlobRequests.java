@@ -59,7 +59,7 @@ record BlobRequests(StagingArea staging) {
         Optional<String> digest = RegistryQuery.value(call.exchange(), "digest").map(RegistryCall::requireDigest);
         BlobUpload upload = staging.startUpload(call.content().owner());
         if (digest.isEmpty()) {
-            respond(call, upload, Status.ACCEPTED);
+            respondWithUploadState(call, upload, Status.ACCEPTED);
             return;
         }
         try {
@@ -80,13 +80,13 @@ record BlobRequests(StagingArea staging) {
     }
 
     void uploadStatus(RegistryCall call) throws IOException {
-        respond(call, findUpload(call), Status.NO_CONTENT);
+        respondWithUploadState(call, findUpload(call), Status.NO_CONTENT);
     }
 
     void appendChunk(RegistryCall call) throws IOException {
         BlobUpload upload = findUpload(call);
         writeChunk(call, upload);
-        respond(call, upload, Status.ACCEPTED);
+        respondWithUploadState(call, upload, Status.ACCEPTED);
     }
 
     void completeUpload(RegistryCall call) throws IOException {
@@ -134,7 +134,7 @@ record BlobRequests(StagingArea staging) {
         return OptionalLong.of(Long.parseLong(range.group(1)));
     }
 
-    private static void respond(RegistryCall call, BlobUpload upload, int status) throws IOException {
+    private static void respondWithUploadState(RegistryCall call, BlobUpload upload, int status) throws IOException {
         setUploadHeaders(call, upload);
         call.exchange().respond(status, 0);
     }

@@ -133,7 +133,7 @@ final class BlobUpload {
     synchronized String complete() {
         requireOpenAndNotWriting();
         hasEnded = true;
-        return Sha256.text(digest.digest());
+        return Sha256.formatDigest(digest.digest());
     }
 
     /** Refuses all further writes, also those of a request in progress. */

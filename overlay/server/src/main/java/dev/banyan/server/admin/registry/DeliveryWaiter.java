@@ -26,7 +26,7 @@ record DeliveryWaiter(ImageCommands commands) {
 
     private static final Duration POLL_MIN = Duration.ofMillis(20);
     private static final Duration POLL_MAX = Duration.ofMillis(500);
-    private static final int NAMES_MAX = 5;
+    private static final int NAMES_SHOWN_MAX = 5;
 
     /**
      * Waits a few seconds at most until all members know of the push, and then until those that run Banyan 0.3.0 have
@@ -85,7 +85,7 @@ record DeliveryWaiter(ImageCommands commands) {
                                         : NoSpaceException.withoutUsage(member.detail()))
                                 + ")")
                         .toList(),
-                NAMES_MAX);
+                NAMES_SHOWN_MAX);
     }
 
     static <T> T await(CompletableFuture<T> step) throws NoSpaceException, InterruptedException {

@@ -22,7 +22,7 @@ public final class QueryBodies {
 
         /** Returns the members to ask, as validated names and label conditions; empty for all members. */
         public List<String> to() {
-            List<String> names = recipients.names(getClass());
+            List<String> names = recipients.namesAndLabels(getClass());
             return recipients.selector().map(where -> where.restrict(names)).orElse(names);
         }
     }

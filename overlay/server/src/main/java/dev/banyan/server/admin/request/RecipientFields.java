@@ -24,7 +24,7 @@ public record RecipientFields(Optional<Object> to, Optional<String> where) {
         return where.map(RequestValues::selector);
     }
 
-    List<String> names(Class<? extends Record> requestType) {
+    List<String> namesAndLabels(Class<? extends Record> requestType) {
         if (to.isEmpty()) {
             return List.of();
         }
@@ -41,6 +41,6 @@ public record RecipientFields(Optional<Object> to, Optional<String> where) {
     SendOptions sendOptions(Class<? extends Record> requestType) {
         SendOptions selected =
                 selector().map(SendOptions.defaults()::withSelector).orElse(SendOptions.defaults());
-        return to.isPresent() ? selected.withReceivers(names(requestType)) : selected;
+        return to.isPresent() ? selected.withReceivers(namesAndLabels(requestType)) : selected;
     }
 }

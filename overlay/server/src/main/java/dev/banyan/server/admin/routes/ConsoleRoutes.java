@@ -65,7 +65,7 @@ final class ConsoleRoutes {
                             + Durations.format(ConsoleSessions.CODE_LIFETIME)
                             + "; run 'banyan console' for a new one"));
         }
-        Credentials credentials = opened.get().proof();
+        Credentials credentials = opened.get().credentials();
         HttpCookie cookie = HttpCookie.create(sessions.cookieName(), credentials.cookie())
                 .withPath("/")
                 .withMaxAge(ConsoleSessions.SESSION_LIFETIME.toSeconds())

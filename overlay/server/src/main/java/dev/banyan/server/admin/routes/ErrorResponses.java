@@ -94,7 +94,7 @@ final class ErrorResponses {
     static HttpResponse ofFailure(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof OverlayException refusal) {
-            return ofRefusal(refusal);
+            return ofOverlayException(refusal);
         }
         if (cause instanceof ForbiddenException) {
             return Responses.error(StatusCodes.FORBIDDEN, String.valueOf(cause.getMessage()));
@@ -131,7 +131,7 @@ final class ErrorResponses {
                 "the body exceeds " + settings.requestLimitBytes() + " bytes (banyan.admin.request-limit)");
     }
 
-    private static HttpResponse ofRefusal(OverlayException refusal) {
+    private static HttpResponse ofOverlayException(OverlayException refusal) {
         if (refusal instanceof UploadException upload) {
             return Responses.json(
                     StatusCodes.get(upload.reason().status()), body(upload, String.valueOf(upload.getMessage())));
@@ -183,7 +183,7 @@ final class ErrorResponses {
                         BadRequestException.class,
                         e -> complete(Responses.error(StatusCodes.BAD_REQUEST, String.valueOf(e.getMessage()))))
                 .match(RefusedException.class, e -> complete(e.response()))
-                .match(OverlayException.class, e -> complete(ofRefusal(e)))
+                .match(OverlayException.class, e -> complete(ofOverlayException(e)))
                 .match(EntityStreamSizeException.class, _ -> complete(bodyTooLarge(settings)))
                 .match(
                         TimeoutException.class,

@@ -38,7 +38,7 @@ final class ImageRoutes {
     static final List<String> PARAMETERS =
             List.of("tags", "image", RequestValues.WHERE, "allMembers", "keep", "pin", "maxFailures");
 
-    private static final Duration READ_TIMEOUT = Duration.ofDays(1);
+    private static final Duration ARCHIVE_READ_TIMEOUT = Duration.ofDays(1);
 
     private ImageRoutes() {}
 
@@ -54,7 +54,7 @@ final class ImageRoutes {
     }
 
     static Route pushSocket(LocalRequest request) {
-        return pushOverSocket(request, unrestrictedPush(request));
+        return socketUploadRoute(request, unrestrictedPush(request));
     }
 
     private static Flow<ByteString, PushReport, NotUsed> unrestrictedPush(LocalRequest request) {
@@ -64,7 +64,7 @@ final class ImageRoutes {
                 archive -> request.backend().images().push(archive, Long.MAX_VALUE, List.of(), options, "", _ -> {}));
     }
 
-    static Route pushOverSocket(ApiRequest request, Flow<ByteString, PushReport, NotUsed> push) {
+    static Route socketUploadRoute(ApiRequest request, Flow<ByteString, PushReport, NotUsed> push) {
         return request.port().streams.socketUpload(push.map(report -> Map.of("pushed", report)));
     }
 
@@ -87,7 +87,7 @@ final class ImageRoutes {
                             return failure;
                         })
                         .build())
-                .runWith(StreamConverters.asInputStream(READ_TIMEOUT), system);
+                .runWith(StreamConverters.asInputStream(ARCHIVE_READ_TIMEOUT), system);
         return result.completeAsync(() -> push.apply(archive), ListenerThreads.POOL);
     }
 

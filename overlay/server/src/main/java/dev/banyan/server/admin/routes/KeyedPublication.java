@@ -52,15 +52,15 @@ final class KeyedPublication {
      *
      * @param key the idempotency key, prefixed with the namespace of the client's token
      * @param fingerprint a digest of the whole request
-     * @param content a digest of the messages and recipients only, so that a retry may change its timeout
+     * @param contentDigest a digest of the messages and recipients only, so that a retry may change its timeout
      */
     record Request(
-            String key, String fingerprint, String content, PublishTarget target, List<PostedMessage> messages) {}
+            String key, String fingerprint, String contentDigest, PublishTarget target, List<PostedMessage> messages) {}
 
     /** The response to the first request with a key, as given to that request or to a repetition. */
     record Result(HttpResponse response, Instant began, boolean isRepeated) {
         Result repeated() {
-            return new Result(PublishRoutes.markReplayed(response), began, true);
+            return new Result(PublishRoutes.withReplayedHeader(response), began, true);
         }
     }
 
@@ -98,7 +98,7 @@ final class KeyedPublication {
         this.target = request.target();
         this.publish = publish;
         this.journalKey = hash(request.key());
-        this.keyAndContentHash = hash(request.key() + "\n" + request.content());
+        this.keyAndContentHash = hash(request.key() + "\n" + request.contentDigest());
     }
 
     private static String hash(String text) {
@@ -272,6 +272,6 @@ final class KeyedPublication {
     }
 
     private static CompletionStage<HttpResponse> markedAsRepetition(HttpResponse response) {
-        return CompletableFuture.completedStage(PublishRoutes.markReplayed(response));
+        return CompletableFuture.completedStage(PublishRoutes.withReplayedHeader(response));
     }
 }

@@ -41,7 +41,7 @@ final class PublishRoutes extends AllDirectives {
     static final int REQUESTS_MAX = 256;
 
     /** Maximum total body size of the POST requests in progress. A request may exceed it if it is the only one. */
-    private static final long BODY_BYTES_MAX = 64L << 20;
+    private static final long TOTAL_BODY_BYTES_MAX = 64L << 20;
 
     private static final int KEY_LENGTH_MAX = 255;
     private static final String REPLAYED_HEADER = "Idempotent-Replayed";
@@ -55,7 +55,7 @@ final class PublishRoutes extends AllDirectives {
     private final OpenStreams streams;
     private final TopicGateway gateway;
     private final SharedBudget requestBudget = new SharedBudget(REQUESTS_MAX);
-    private final SharedBudget bodyByteBudget = new SharedBudget(BODY_BYTES_MAX);
+    private final SharedBudget bodyByteBudget = new SharedBudget(TOTAL_BODY_BYTES_MAX);
 
     PublishRoutes(
             ActorSystem<?> system,
@@ -104,7 +104,7 @@ final class PublishRoutes extends AllDirectives {
             throw tooLarge();
         }
         Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish = outgoing -> gateway.publishers
-                .publish(access, target, requireWithinLimit(outgoing))
+                .publish(access, target, recheckMessageSizes(outgoing))
                 .thenApply(outcome -> response(outcome, target));
         String key = request.getHeader("Idempotency-Key").map(HttpHeader::value).orElse(null);
         if (key == null) {
@@ -141,14 +141,14 @@ final class PublishRoutes extends AllDirectives {
     }
 
     /** Checks the sizes again, because the idempotency header that the node adds counts towards the size of a message. */
-    private List<PostedMessage> requireWithinLimit(List<PostedMessage> messages) {
+    private List<PostedMessage> recheckMessageSizes(List<PostedMessage> messages) {
         if (messages.stream().anyMatch(message -> message.bytes() > backend.messageBytesMax())) {
             throw tooLarge();
         }
         return messages;
     }
 
-    static HttpResponse markReplayed(HttpResponse first) {
+    static HttpResponse withReplayedHeader(HttpResponse first) {
         return first.removeHeader(REPLAYED_HEADER).addHeader(RawHeader.create(REPLAYED_HEADER, "true"));
     }
 
@@ -170,7 +170,8 @@ final class PublishRoutes extends AllDirectives {
         if (!requestBudget.hasRoom(access, 1) || !bodyByteBudget.hasRoom(access, bytes)) {
             throw new RefusedException(
                     StatusCodes.SERVICE_UNAVAILABLE,
-                    "nothing was published, because the limit of " + REQUESTS_MAX + " requests or " + BODY_BYTES_MAX
+                    "nothing was published, because the limit of " + REQUESTS_MAX + " requests or "
+                            + TOTAL_BODY_BYTES_MAX
                             + " bytes in progress, or this token's share of it, is reached; retry later");
         }
         requestBudget.take(access, 1);
@@ -196,7 +197,7 @@ final class PublishRoutes extends AllDirectives {
         Flow<byte[], Receipt, NotUsed> publisher =
                 backend.publish(target.topic(), target.options(), target.requirement());
         AtomicLong published = new AtomicLong();
-        Flow<Message, Message, NotUsed> flow = streams.messages(this::requireMessageSize)
+        Flow<Message, Message, NotUsed> flow = streams.messages(this::checkSocketMessageSize)
                 .map(ByteString::toArray)
                 .via(publisher)
                 .map(receipt -> {
@@ -224,7 +225,7 @@ final class PublishRoutes extends AllDirectives {
                 .map(receipts -> PublishReport.receipts(receipts, copies));
     }
 
-    private ByteString requireMessageSize(ByteString bytes) {
+    private ByteString checkSocketMessageSize(ByteString bytes) {
         int max = backend.messageBytesMax();
         if (bytes.size() > max) {
             throw new BadRequestException(

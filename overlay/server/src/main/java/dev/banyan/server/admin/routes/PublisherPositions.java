@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * consecutive. When there is no room, the entry that has been unchanged for longest is dropped. Not thread-safe.
  */
 final class PublisherPositions {
-    private static final int LENGTH_MAX = 950;
+    private static final int ENCODED_LENGTH_MAX = 950;
     private static final int PUBLISHERS_MAX = 4096;
     private static final int RADIX = Character.MAX_RADIX;
 
@@ -137,7 +137,7 @@ final class PublisherPositions {
             String entry = "~" + toBase36(range.first()) + "." + toBase36(span) + "." + toBase36(range.position()) + "."
                     + encodeOwner(range.owner(), owners);
             publishers += span + 1;
-            if (text.length() + entry.length() > LENGTH_MAX || publishers > PUBLISHERS_MAX) {
+            if (text.length() + entry.length() > ENCODED_LENGTH_MAX || publishers > PUBLISHERS_MAX) {
                 ranges.subList(i, ranges.size()).clear();
                 incomplete = true;
                 break;

@@ -25,7 +25,7 @@ import org.apache.pekko.util.ByteString;
  */
 final class Reconnection {
     /** Clients wait a random time between this and three times this, so that they do not all reconnect at once. */
-    private static final int RETRY_MILLIS = 1000;
+    private static final int RETRY_MILLIS_MIN = 1000;
 
     /** How long the node rejects a client whose {@code Last-Event-ID} is that of a refusal. */
     static final Duration REFUSAL_DURATION = Duration.ofMinutes(1);
@@ -40,7 +40,7 @@ final class Reconnection {
 
     static ByteString retryField() {
         return ByteString.fromString(
-                "retry: " + ThreadLocalRandom.current().nextInt(RETRY_MILLIS, 3 * RETRY_MILLIS) + "\n\n");
+                "retry: " + ThreadLocalRandom.current().nextInt(RETRY_MILLIS_MIN, 3 * RETRY_MILLIS_MIN) + "\n\n");
     }
 
     /** Detects an {@code EventSource} by the no-cache header that the standard requires. Other clients, such as curl, can handle an error status. */

@@ -55,7 +55,8 @@ final class RemoteConsoles {
     /** Exchanges a login code for a session; returns empty if the code is unknown, used or too old. */
     synchronized Optional<Login> open(String code) {
         for (Map.Entry<Caller, ConsoleSessions> entry : byCaller.entrySet()) {
-            Optional<Credentials> credentials = entry.getValue().open(code).map(ConsoleSessions.NewSession::proof);
+            Optional<Credentials> credentials =
+                    entry.getValue().open(code).map(ConsoleSessions.NewSession::credentials);
             if (credentials.isPresent()) {
                 HttpCookie cookie = HttpCookie.create(
                                 cookieName, credentials.get().cookie())

@@ -62,7 +62,8 @@ final class RemoteImages {
                         given.selector().isEmpty() && !given.allMembers() ? given : given.withSelector(selector),
                         request.caller().grant().permissions().selector(),
                         repository -> request.require(Verb.PUSH, repository));
-        return ImageRoutes.pushOverSocket(request, RemoteWork.supervised(request, ImageRoutes.pushFlow(request, push)));
+        return ImageRoutes.socketUploadRoute(
+                request, RemoteWork.supervised(request, ImageRoutes.pushFlow(request, push)));
     }
 
     /** Refuses a removal if it matches any image outside the grant, because it could then only be partial. */

@@ -39,7 +39,7 @@ final class RemoteLogins {
         return ok(GrantReport.of(request.caller()));
     }
 
-    static Route openSession(RemoteRequest request) {
+    static Route openOidcSession(RemoteRequest request) {
         SessionRequest given = request.body(SessionRequest.class);
         // This field is written to the audit log, so reject anything but a name: it could be a misplaced token.
         if (!Grant.isName(given.grant())) {
@@ -90,7 +90,7 @@ final class RemoteLogins {
                 .addHeader(SetCookie.create(login.cookie())));
     }
 
-    static Route consoleSession(RemoteRequest request) {
+    static Route describeConsoleSession(RemoteRequest request) {
         return ok(Map.of("access", GrantReport.of(request.caller())));
     }
 

@@ -55,10 +55,10 @@ final class RemoteRoutes extends PortRoutes {
     private static final ApiRoute UNKNOWN_ROUTE = new ApiRoute(GET, "(unknown path)")
             .acceptsAnyParameter()
             .streamed()
-            .remote(RemoteRule.can(Verb.READ), request -> request.port().notFound(request.http));
+            .remote(RemoteRule.can(Verb.READ), request -> request.port().notServed(request.http));
 
     final RemoteGateway gateway;
-    final GrantShares uploadBuffers =
+    final GrantShares uploadMemoryShares =
             new GrantShares(UploadRoutes.BUFFERED_BYTES_MAX / 2, UploadRoutes.BUFFERED_BYTES_MAX);
 
     private final RemoteConnections connections;
@@ -91,12 +91,12 @@ final class RemoteRoutes extends PortRoutes {
     private Route serve(HttpRequest http) {
         peer(http).ifPresent(gate::onRequest);
         RemoteRequest request = match(http);
-        ExceptionHandler refusals = ExceptionHandler.newBuilder()
-                .matchAny(failure -> refuse(request, ErrorResponses.unwrap(failure)))
+        ExceptionHandler failureHandler = ExceptionHandler.newBuilder()
+                .matchAny(failure -> auditAndHandleFailure(request, ErrorResponses.unwrap(failure)))
                 .build();
         return mapResponse(
                 response -> redactDiskFullErrors(http, request.auditResponse(response)),
-                () -> handleExceptions(refusals, () -> extractRequest(_ -> authorizeAndHandle(request)))
+                () -> handleExceptions(failureHandler, () -> extractRequest(_ -> authorizeAndHandle(request)))
                         .seal(rejections, exceptions));
     }
 
@@ -196,7 +196,7 @@ final class RemoteRoutes extends PortRoutes {
         return Optional.empty();
     }
 
-    private Route refuse(RemoteRequest request, Throwable cause) {
+    private Route auditAndHandleFailure(RemoteRequest request, Throwable cause) {
         request.auditFailure(cause);
         HttpRequest http = request.http;
         String message = String.valueOf(cause.getMessage());
@@ -210,7 +210,7 @@ final class RemoteRoutes extends PortRoutes {
                 : failWith(cause);
     }
 
-    private Route notFound(HttpRequest http) {
+    private Route notServed(HttpRequest http) {
         String message = "the remote port does not serve " + http.method().value() + " "
                 + BadRequestException.quoted(http.getUri().path());
         List<HttpMethod> allowed = METHODS.stream()

@@ -29,14 +29,14 @@ final class RemoteWork {
     static Route start(RemoteRequest request, Supplier<CompletionStage<?>> command) {
         return request.port().deferredResponses.start(() -> {
             CompletionStage<?> result = command.get()
-                    .exceptionallyCompose(failure -> CompletableFuture.failedStage(redactDiskFull(failure)));
+                    .exceptionallyCompose(failure -> CompletableFuture.failedStage(replaceDiskFullFailure(failure)));
             request.trackAndAuditResultOf(result);
             return result;
         });
     }
 
     /** Replaces a disk-full failure, whose message can name stored content that the client is not allowed to see. */
-    static Throwable redactDiskFull(Throwable failure) {
+    static Throwable replaceDiskFullFailure(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NoSpaceException) {
                 LOG.warn("a remote request failed: {}", cause.getMessage());
@@ -59,7 +59,7 @@ final class RemoteWork {
                 .via(new StallTimeout(STALL_TIMEOUT))
                 .via(upload)
                 .mapError(new PFBuilder<Throwable, Throwable>()
-                        .matchAny(RemoteWork::redactDiskFull)
+                        .matchAny(RemoteWork::replaceDiskFullFailure)
                         .build())
                 .map(report -> {
                     result.complete(report);

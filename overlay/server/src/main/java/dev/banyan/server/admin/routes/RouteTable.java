@@ -96,12 +96,12 @@ final class RouteTable {
     /** The console's files and its login need no token: the files reveal nothing about the node, and a login requires a code. */
     private static void addLoginRoutes() {
         get("/v1/access").remote(can(READ), RemoteLogins::describeAccess);
-        post("/v1/sessions").remote(open(), RemoteLogins::openSession).audited("login");
+        post("/v1/sessions").remote(open(), RemoteLogins::openOidcSession).audited("login");
         post("/v1/console").local(BEARER_TOKEN, ConsoleRoutes::newCode).remote(can(READ), RemoteLogins::newLoginCode);
         get("/console").local(NO_TOKEN, ConsoleRoutes::indexPage).remote(open(), RemoteLogins::indexPage);
         get("/console/session")
                 .local(NO_TOKEN, ConsoleRoutes::sessionStatus)
-                .remote(can(READ), RemoteLogins::consoleSession);
+                .remote(can(READ), RemoteLogins::describeConsoleSession);
         post("/console/session")
                 .local(NO_TOKEN, ConsoleRoutes::logIn)
                 .remote(open(), RemoteLogins::openConsole)

@@ -80,7 +80,7 @@ final class SendRoutes {
         long limit = query.text(LIMIT)
                 .map(rate -> RequestValues.parseRate(LIMIT, rate))
                 .orElse(0L);
-        SendOptions options = query.parsed(MODE, "octal permissions such as 600", SendRoutes::mode)
+        SendOptions options = query.parsed(MODE, "octal permissions such as 600", SendRoutes::parseMode)
                 .map(SendOptions.defaults()::withStreamMode)
                 .orElse(SendOptions.defaults());
         options = AllowField.apply(query.list(ALLOW), options.withLimit(limit));
@@ -91,7 +91,7 @@ final class SendRoutes {
                 .orElse(options);
     }
 
-    private static Optional<Integer> mode(String text) {
+    private static Optional<Integer> parseMode(String text) {
         return text.matches("0?[0-7]{1,3}") ? Optional.of(Integer.parseInt(text, 8)) : Optional.empty();
     }
 }

@@ -61,6 +61,7 @@ final class SubscribeRoutes extends AllDirectives {
     private final OpenStreams adminStreams;
     /** Counts the subscriptions that use Server-Sent Events or a topic token. Others count in adminStreams. */
     private final OpenStreams subscriberStreams;
+
     private final Duration keepAlive;
     private final long runId;
 
@@ -115,7 +116,7 @@ final class SubscribeRoutes extends AllDirectives {
         return onSuccess(
                 endPreviousSession(request, requested, topic),
                 _ -> openStreams.ifBelowLimit(() -> {
-                    Source<SubscriptionEvent, NotUsed> events = withReadyLine(
+                    Source<SubscriptionEvent, NotUsed> events = withStatusLines(
                             requested
                                     .durableName()
                                     .map(name -> sessions.open(name, topic).attachTo(source))
@@ -236,7 +237,7 @@ final class SubscribeRoutes extends AllDirectives {
      * Counts the stream, turns its failure into an error line, and adds the line that says the subscription is ready.
      * That line comes before all messages, or among them if it is late.
      */
-    private static Source<SubscriptionEvent, NotUsed> withReadyLine(
+    private static Source<SubscriptionEvent, NotUsed> withStatusLines(
             Source<SubscriptionEvent, Subscription> source, OpenStreams openStreams) {
         CompletableFuture<List<SubscriptionEvent>> ready = new CompletableFuture<>();
         CompletableFuture<List<SubscriptionEvent>> timelyReadyLine =

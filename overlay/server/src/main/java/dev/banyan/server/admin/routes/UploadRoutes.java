@@ -126,7 +126,7 @@ final class UploadRoutes {
         if (contentLength > bytesMax) {
             return complete(Responses.error(StatusCodes.CONTENT_TOO_LARGE, "the body exceeds " + bytesMax + " bytes"));
         }
-        GrantShares buffers = request.port().uploadBuffers;
+        GrantShares buffers = request.port().uploadMemoryShares;
         String grant = request.caller().grant().name();
         long reserved = Math.max(contentLength, RESERVED_BYTES_MIN);
         if (!buffers.tryAdd(grant, reserved)) {

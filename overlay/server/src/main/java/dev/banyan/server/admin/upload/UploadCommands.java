@@ -61,9 +61,9 @@ public final class UploadCommands {
     private final UploadedDeployments deployments;
     private final Node node;
     private final Executor blocking;
-    private final RequestResults<SendReport> sends = new RequestResults<>();
-    private final RequestResults<PushReport> pushes = new RequestResults<>();
-    private final SentContent sent = new SentContent();
+    private final RequestResults<SendReport> sendResults = new RequestResults<>();
+    private final RequestResults<PushReport> pushResults = new RequestResults<>();
+    private final SentContent sentContent = new SentContent();
 
     public UploadCommands(UploadStore store, UploadedDeployments deployments, Node node, Executor blocking) {
         this.store = store;
@@ -92,14 +92,14 @@ public final class UploadCommands {
     /** Begins an upload. Reuses only content that the grant may read, as the list of missing chunks reveals reuse. */
     public CompletionStage<Upload> begin(Caller caller, UploadDescription description) {
         Verb verb = verb(description.purpose());
-        List<UploadStore.Base> chunkSources = description.names().stream()
+        List<UploadStore.Base> bases = description.names().stream()
                 .filter(name -> caller.can(verb, name))
-                .flatMap(name -> chunkSources(caller, description.purpose(), name))
+                .flatMap(name -> basesFor(caller, description.purpose(), name))
                 .toList();
-        return CompletableFuture.supplyAsync(() -> store.begin(ownerOf(caller), description, chunkSources), blocking);
+        return CompletableFuture.supplyAsync(() -> store.begin(ownerOf(caller), description, bases), blocking);
     }
 
-    private Stream<UploadStore.Base> chunkSources(Caller caller, Purpose purpose, String name) {
+    private Stream<UploadStore.Base> basesFor(Caller caller, Purpose purpose, String name) {
         return switch (purpose) {
             case DEPLOY ->
                 deployments.versions(name, caller::hasEnvironment, caller::coversSelector).stream()
@@ -110,7 +110,7 @@ public final class UploadCommands {
             // only if it allows every name of the family.
             case SEND ->
                 caller.can(Verb.SEND, VersionedName.family(name))
-                        ? Stream.of(() -> sent.openFor(caller, () -> node.lastSent(name)))
+                        ? Stream.of(() -> sentContent.openFor(caller, () -> node.lastSent(name)))
                         : Stream.empty();
         };
     }
@@ -184,7 +184,7 @@ public final class UploadCommands {
      */
     public CompletionStage<SendReport> send(
             Caller caller, String requestKey, String id, SendOptions options, Consumer<String> authorise) {
-        return sends.executeOnce(ownerOf(caller), requestKey, () -> {
+        return sendResults.executeOnce(ownerOf(caller), requestKey, () -> {
             Upload upload = get(caller, id, Purpose.SEND);
             authorise.accept(upload.description().label());
             return CompletableFuture.supplyAsync(() -> startTransfer(caller, upload, options), blocking);
@@ -206,7 +206,7 @@ public final class UploadCommands {
                             .header());
             SendReport report = node.send(description.label(), content, directory, description.notes(), options);
             if (!options.rehearsal()) {
-                sent.add(caller, description.index());
+                sentContent.add(caller, description.index());
                 store.remove(upload);
             }
             return report;
@@ -228,7 +228,7 @@ public final class UploadCommands {
      */
     public CompletionStage<PushReport> push(
             Caller caller, String requestKey, String id, ImageRequest request, Consumer<String> authorise) {
-        return pushes.executeOnce(
+        return pushResults.executeOnce(
                 ownerOf(caller),
                 requestKey,
                 () -> withContent(

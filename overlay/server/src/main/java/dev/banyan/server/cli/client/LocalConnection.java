@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** A connection to the admin API of a node on this machine. Not thread-safe. */
 final class LocalConnection extends AdminConnection {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-    private static final int PART_BYTES = 128 * 1024;
+    private static final int WEBSOCKET_PART_BYTES = 128 * 1024;
 
     private final NodeAddress address;
 
@@ -70,18 +70,18 @@ final class LocalConnection extends AdminConnection {
     @Override
     StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
             throws IOException {
-        HttpURLConnection http = connection(target, token(), readTimeout, headers);
-        post(http, body);
+        HttpURLConnection http = prepareRequest(target, token(), readTimeout, headers);
+        writePostBody(http, body);
         return new StreamedResponse(http.getResponseCode(), Response.bodyOf(http), http::getHeaderField);
     }
 
     /** Posts {@code body} as JSON, or sends a GET if it is null, and reads the whole response. */
     private Response request(String target, @Nullable String bearer, @Nullable Object body, Map<String, String> headers)
             throws IOException {
-        HttpURLConnection http = connection(target, bearer, RESPONSE_TIMEOUT, headers);
+        HttpURLConnection http = prepareRequest(target, bearer, RESPONSE_TIMEOUT, headers);
         try {
             if (body != null) {
-                post(http, body);
+                writePostBody(http, body);
             }
             try (InputStream in = Response.bodyOf(http)) {
                 return new Response(http.getResponseCode(), new String(in.readAllBytes(), StandardCharsets.UTF_8));
@@ -94,7 +94,7 @@ final class LocalConnection extends AdminConnection {
     }
 
     /** Prepares a request. Avoids {@code java.net.http}, which takes longer to initialise than a short command needs to run. */
-    private HttpURLConnection connection(
+    private HttpURLConnection prepareRequest(
             String target, @Nullable String bearer, Duration readTimeout, Map<String, String> headers)
             throws IOException {
         HttpURLConnection http = (HttpURLConnection) uri(target).toURL().openConnection(Proxy.NO_PROXY);
@@ -108,7 +108,7 @@ final class LocalConnection extends AdminConnection {
         return http;
     }
 
-    private static void post(HttpURLConnection http, Object body) throws IOException {
+    private static void writePostBody(HttpURLConnection http, Object body) throws IOException {
         byte[] json = RequestWriter.write((Record) body).getBytes(StandardCharsets.UTF_8);
         http.setRequestMethod("POST");
         http.setRequestProperty("Content-Type", "application/json");
@@ -147,7 +147,9 @@ final class LocalConnection extends AdminConnection {
                 @Nullable PushReport pushed,
                 @Nullable String error) {}
         WebSocketUpload.MessageSource parts = sink -> {
-            for (byte[] part = content.readNBytes(PART_BYTES); part.length > 0; part = content.readNBytes(PART_BYTES)) {
+            for (byte[] part = content.readNBytes(WEBSOCKET_PART_BYTES);
+                    part.length > 0;
+                    part = content.readNBytes(WEBSOCKET_PART_BYTES)) {
                 sink.accept(part);
             }
         };

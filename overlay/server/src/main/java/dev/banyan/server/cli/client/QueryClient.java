@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** The admin API calls for queries and their responses. See {@link AdminClient} for threads and errors. */
 public final class QueryClient {
-    private static final String RESPONSES = "/v1/answers";
+    private static final String ANSWERS_PATH = "/v1/answers";
 
     private final AdminConnection connection;
 
@@ -52,12 +52,12 @@ public final class QueryClient {
 
     /** Responds to a query from {@link #listen}. */
     public void respond(String id, String response) {
-        connection.post(RESPONSES, new AnswerRequest(id, Optional.of(response), Optional.empty()));
+        connection.post(ANSWERS_PATH, new AnswerRequest(id, Optional.of(response), Optional.empty()));
     }
 
     /** Reports to the querying member why there is no response. */
     public void fail(String id, String cause) {
-        connection.post(RESPONSES, new AnswerRequest(id, Optional.empty(), Optional.of(cause)));
+        connection.post(ANSWERS_PATH, new AnswerRequest(id, Optional.empty(), Optional.of(cause)));
     }
 
     private static String path(String topic) {

@@ -115,13 +115,13 @@ final class RemoteConnection extends AdminConnection {
     @Override
     Response exchange(String target, @Nullable Object body) {
         return body == null
-                ? send(new HttpsEndpoint.Request("GET", target, Map.of(), new byte[0]))
-                : post(target, (Record) body, newIdempotencyKey());
+                ? sendWithRetries(new HttpsEndpoint.Request("GET", target, Map.of(), new byte[0]))
+                : postWithKey(target, (Record) body, newIdempotencyKey());
     }
 
     /** Posts JSON. The node executes a send, a push or a change to a deployment only once per key. */
-    Response post(String target, Record body, String idempotencyKey) {
-        return send(new HttpsEndpoint.Request(
+    Response postWithKey(String target, Record body, String idempotencyKey) {
+        return sendWithRetries(new HttpsEndpoint.Request(
                 "POST",
                 target,
                 Map.of("Content-Type", "application/json", "Idempotency-Key", idempotencyKey),
@@ -129,7 +129,7 @@ final class RemoteConnection extends AdminConnection {
     }
 
     /** Returns the first response that is neither a transient failure nor a "busy" error. Throws if time runs out. */
-    Response send(HttpsEndpoint.Request request) {
+    Response sendWithRetries(HttpsEndpoint.Request request) {
         while (true) {
             Response response;
             try {

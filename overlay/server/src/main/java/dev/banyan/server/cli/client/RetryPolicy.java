@@ -23,7 +23,7 @@ final class RetryPolicy {
     /** The delay between attempts. Short, so that a waiting request keeps its place in the node's queue. */
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    private static final Duration FIRST_INTERVAL = Duration.ofMillis(200);
+    private static final Duration DELAY_AFTER_FIRST_FAILURE = Duration.ofMillis(200);
 
     private final LongSupplier nanoClock;
     private final Consumer<Duration> pause;
@@ -97,7 +97,7 @@ final class RetryPolicy {
     private synchronized Optional<Duration> delayAfterFailure(String failure) {
         if (outageStartNanos.isEmpty()) {
             outageStartNanos = Optional.of(nanoClock.getAsLong());
-            return Optional.of(FIRST_INTERVAL);
+            return Optional.of(DELAY_AFTER_FIRST_FAILURE);
         }
         Duration defaultLimit = hasResponded ? OUTAGE_TIMEOUT : FIRST_CONTACT_TIMEOUT;
         Duration limit =

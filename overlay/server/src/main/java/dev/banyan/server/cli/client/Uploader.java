@@ -102,7 +102,8 @@ final class Uploader {
             for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
                 try {
                     String id = upload(description, source.content(), index);
-                    return result(requireNotLost(connection.post(path + query, request.apply(id), requestKey)), type);
+                    return parseResult(
+                            requireNotLost(connection.postWithKey(path + query, request.apply(id), requestKey)), type);
                 } catch (UploadLostException e) {
                     connection
                             .console()
@@ -122,7 +123,7 @@ final class Uploader {
     }
 
     /** Parses the response. Adds the archive's name, which only the client knows, to the error of a push. */
-    private <T> T result(Response response, Class<T> type) {
+    private <T> T parseResult(Response response, Class<T> type) {
         String error = RemoteConnection.Failure.in(response).error();
         if (purpose == Purpose.PUSH && error != null && response.status() != HttpURLConnection.HTTP_UNAUTHORIZED) {
             throw new CommandFailedException("cannot push " + label + ": " + error);
@@ -163,7 +164,7 @@ final class Uploader {
         BitSet missing = state.missingChunks();
         index.requireUnchanged(content, missing);
         long missingBytes = missing.stream().mapToLong(index::length).sum();
-        long sentBytes = send(UPLOADS + "/" + UrlText.segment(state.id()), content, index, missing, missingBytes);
+        long sentBytes = sendChunks(UPLOADS + "/" + UrlText.segment(state.id()), content, index, missing, missingBytes);
         connection
                 .console()
                 .note("banyan: uploaded " + Format.bytes(sentBytes) + " for " + label + " ("
@@ -176,7 +177,7 @@ final class Uploader {
     }
 
     /** Sends the given chunks to the URL path {@code uploadPath}, and returns their size after compression. */
-    private long send(String uploadPath, SourceContent content, ChunkIndex index, BitSet chunks, long totalBytes)
+    private long sendChunks(String uploadPath, SourceContent content, ChunkIndex index, BitSet chunks, long totalBytes)
             throws IOException {
         BlockingQueue<Integer> unsent =
                 new LinkedBlockingQueue<>(chunks.stream().boxed().toList());
@@ -216,7 +217,7 @@ final class Uploader {
                 throw failure;
             }
             // The content is unreadable or has changed, so this upload can never be completed.
-            connection.send(new HttpsEndpoint.Request("DELETE", uploadPath, Map.of(), new byte[0]));
+            connection.sendWithRetries(new HttpsEndpoint.Request("DELETE", uploadPath, Map.of(), new byte[0]));
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
         } catch (InterruptedException e) {
             throw CommandFailedException.interrupted(e);
@@ -236,7 +237,7 @@ final class Uploader {
         }
         long startNanos = System.nanoTime();
         byte[] body = ChunkBatch.encode(content, index, batch);
-        Response response = connection.send(new HttpsEndpoint.Request(
+        Response response = connection.sendWithRetries(new HttpsEndpoint.Request(
                 "PUT", uploadPath + "/chunks", Map.of("Content-Type", "application/gzip"), body));
         int nodeLimitBytes =
                 connection.readDeferred(requireNotLost(response), Stored.class).batchBytes();

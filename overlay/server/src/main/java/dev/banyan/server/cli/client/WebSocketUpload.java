@@ -23,7 +23,7 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
     /** No node accepts a larger message, whatever its configured limit. */
     public static final int MESSAGE_BYTES_MAX = 1 << 28;
 
-    private static final long FINAL_REPORT_WAIT_MILLIS = 2000;
+    private static final long ERROR_REPORT_WAIT_MILLIS = 2000;
     private static final String END_MESSAGE = "{\"end\":true}";
 
     private final ReportParser<R> parser;
@@ -92,7 +92,7 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
             awaitSent(webSocket.sendText(END_MESSAGE, true));
         } catch (ConnectionLostException e) {
             // Delay the failure: the node's own error report is more informative, and might still be in transit.
-            CompletableFuture.delayedExecutor(FINAL_REPORT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+            CompletableFuture.delayedExecutor(ERROR_REPORT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .execute(() -> result.completeExceptionally(e));
         } catch (IOException | RuntimeException e) {
             result.completeExceptionally(e);

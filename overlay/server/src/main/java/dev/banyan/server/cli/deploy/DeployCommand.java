@@ -61,10 +61,10 @@ public final class DeployCommand implements Runnable {
     private final DeployArguments arguments = new DeployArguments();
 
     @Mixin
-    private final DirectoryArguments directories = new DirectoryArguments();
+    private final DirectoryArguments directoryArguments = new DirectoryArguments();
 
     @Mixin
-    private final ProjectFile.Locator projects = new ProjectFile.Locator();
+    private final ProjectFile.Locator projectLocator = new ProjectFile.Locator();
 
     @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
@@ -82,9 +82,10 @@ public final class DeployCommand implements Runnable {
 
     @Override
     public void run() {
-        Optional<ProjectFile> project = projects.find(name);
+        Optional<ProjectFile> project = projectLocator.find(name);
         if (project.isEmpty()) {
-            projects.find(null)
+            projectLocator
+                    .find(null)
                     .ifPresent(other -> console.note("banyan: ignoring " + other.file() + ", which describes "
                             + other.name() + ", not " + name));
         }
@@ -106,10 +107,10 @@ public final class DeployCommand implements Runnable {
                     + " is not its 'path'; add --name to say what it is");
         }
         if (name == null && project.isEmpty()) {
-            directories.refuseGenericName(path);
+            directoryArguments.refuseGenericName(path);
         }
         project.ifPresent(found -> environment = found.applyTo(spec, environment));
-        DeployOptions options = arguments.options(spec, directories::options, project);
+        DeployOptions options = arguments.options(spec, directoryArguments::options, project);
         AdminClient admin = node.localOrRemoteClient(console);
 
         DeploymentClient client = admin.deployments().inEnvironment(environment);

@@ -41,7 +41,7 @@ public final class DeploymentCommand {
     static final String NAME_HELP = "The name of the deployment.";
 
     /** Members in these states have not verified their files. Offline members are handled separately. */
-    private static final List<DeploymentStatus.MemberState> UNVERIFIED = List.of(
+    private static final List<DeploymentStatus.MemberState> UNVERIFIED_STATES = List.of(
             DeploymentStatus.MemberState.REFUSED,
             DeploymentStatus.MemberState.WAITING,
             DeploymentStatus.MemberState.FETCHING,
@@ -234,7 +234,7 @@ public final class DeploymentCommand {
 
     private void requireVerified(DeploymentReport report, boolean ignoreOffline) {
         String unverified = DeploymentText.title(report) + " was not verified on ";
-        for (DeploymentStatus.MemberState state : UNVERIFIED) {
+        for (DeploymentStatus.MemberState state : UNVERIFIED_STATES) {
             List<DeploymentReport.Member> members = report.membersIn(state);
             if (!members.isEmpty()) {
                 throw new CommandFailedException(unverified

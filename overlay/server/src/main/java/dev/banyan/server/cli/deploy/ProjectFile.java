@@ -123,8 +123,8 @@ record ProjectFile(Path file, Config config) {
         project.name();
         project.hooks();
         project.images();
-        parse(project.topLevelOptions());
-        project.environments().values().forEach(ProjectFile::parse);
+        parseOptions(project.topLevelOptions());
+        project.environments().values().forEach(ProjectFile::parseOptions);
         return project;
     }
 
@@ -226,7 +226,7 @@ record ProjectFile(Path file, Config config) {
         }
         Set<String> seenKeys = new HashSet<>();
         for (Config level : List.of(environmentOptions, topLevelOptions())) {
-            parse(level).forEach((key, value) -> {
+            parseOptions(level).forEach((key, value) -> {
                 OptionSpec option = command.findOption(key);
                 if (option != null && CUMULATIVE.contains(key)) {
                     option.setValue(Stream.concat(((List<?>) value).stream(), option.<List<?>>getValue().stream())
@@ -242,7 +242,7 @@ record ProjectFile(Path file, Config config) {
     }
 
     /** Converts the values as the command-line parser would, and returns them by option name. */
-    private static Map<String, Object> parse(Config options) {
+    private static Map<String, Object> parseOptions(Config options) {
         Map<String, Object> values = new TreeMap<>();
         options.root().forEach((key, value) -> {
             if (key.equals(HOOKS) || key.equals(IMAGES)) {

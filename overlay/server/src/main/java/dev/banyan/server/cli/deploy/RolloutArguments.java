@@ -62,7 +62,8 @@ final class RolloutArguments {
     }
 
     private static DeployOptions apply(RolloutOption option, Object value, DeployOptions options) {
-        boolean isPercentage = option == RolloutOption.BATCH && value.toString().contains("%");
+        boolean isBatchPercentage =
+                option == RolloutOption.BATCH && value.toString().contains("%");
         long number = switch (option.type) {
             case COUNT -> (Integer) value;
             case AMOUNT -> parseAmount(option, value, "a number of members or a percentage, such as 5 or 25%");
@@ -71,7 +72,7 @@ final class RolloutArguments {
             case FLAG, MODE, ACTION ->
                 value.equals(true) || value == Promotion.manual || value == OnFailure.pause ? 1 : 0;
         };
-        return (isPercentage ? RolloutOption.BATCH_PERCENT : option).applyTo(options, number);
+        return (isBatchPercentage ? RolloutOption.BATCH_PERCENT : option).applyTo(options, number);
     }
 
     private static int parseAmount(RolloutOption option, Object text, String expected) {

@@ -40,7 +40,7 @@ public final class RolloutMonitor {
     private final Signals signals;
     private final NodeOptions node;
     private final boolean json;
-    private final Set<String> reportedFailures = new HashSet<>();
+    private final Set<String> membersShownAsFailed = new HashSet<>();
     private String confirmedNote = "";
     /** The node that was last reported to run the rollout. */
     private String driver = "";
@@ -174,7 +174,7 @@ public final class RolloutMonitor {
                     + Format.count(report.waveSizes().get(shownWaveCount - firstListedWave), "member", "members"));
         }
         for (DeploymentStatus.Failure failure : report.failures()) {
-            if (!failure.detail().isEmpty() && reportedFailures.add(failure.member())) {
+            if (!failure.detail().isEmpty() && membersShownAsFailed.add(failure.member())) {
                 printProgressLine("  " + failure.member() + ": " + failure.detail());
                 failure.output().forEach(line -> printProgressLine("    " + line));
             }
@@ -248,7 +248,7 @@ public final class RolloutMonitor {
             return "timed out (" + DeploymentText.summary(report) + "), and " + continuationMessage(report);
         }
         List<Member> troubled = DeploymentText.troubledMembers(report);
-        String unhealthy = troubled.isEmpty()
+        String troubledText = troubled.isEmpty()
                 ? ""
                 : DeploymentText.formatNames(troubled) + " (" + DeploymentText.cause(troubled.getFirst()) + ")";
         if (generation.state().equals("SUPERSEDED")) {
@@ -264,9 +264,9 @@ public final class RolloutMonitor {
         }
         if (generation.action().equals("rollback")) {
             return "the rollback of " + DeploymentText.title(report)
-                    + (unhealthy.isEmpty()
+                    + (troubledText.isEmpty()
                             ? " is confirmed by no member yet"
-                            : " is incomplete on " + unhealthy + "; "
+                            : " is incomplete on " + troubledText + "; "
                                     + (troubled.getFirst().state() == MemberState.UNCHANGED
                                             ? "stop the service there, or deploy another version"
                                             : quotedCommand("deployment status --repair", report) + " tries again"));
@@ -276,7 +276,7 @@ public final class RolloutMonitor {
                 .toList();
         String outcome = generation.state().equals("ROLLED_BACK")
                 ? "rolled back to version " + DeploymentText.shortVersion(generation.stableVersion())
-                        + (unhealthy.isEmpty() ? "" : ", but incomplete on " + unhealthy)
+                        + (troubledText.isEmpty() ? "" : ", but incomplete on " + troubledText)
                 : report.reason().startsWith("paused")
                         ? quotedCommand("deployment resume", report) + " tries again"
                         : "there is no earlier deployment to return to"

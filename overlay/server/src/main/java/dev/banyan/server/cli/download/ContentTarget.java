@@ -229,7 +229,7 @@ final class ContentTarget implements AutoCloseable {
 
     private String actualDigest() {
         if (actualDigest == null) {
-            actualDigest = Sha256.text(hasher.digest());
+            actualDigest = Sha256.formatDigest(hasher.digest());
         }
         return actualDigest;
     }

@@ -27,7 +27,7 @@ final class Downloader implements AutoCloseable {
     private final Console console;
     private final NodeOptions node;
     private final Netrc netrc;
-    private final Duration timeout;
+    private final Duration retryAfterMax;
     /** A shutdown hook that tells the user, if the command is interrupted, that the node continues the download. */
     private final Thread exitNotice;
 
@@ -39,14 +39,14 @@ final class Downloader implements AutoCloseable {
     /** The reason to report if {@link #client} is null. Null until the first download has looked for the node. */
     private @Nullable String noNodeReason;
     /** Created only if the command downloads from the origin itself. */
-    private final Lazy<OriginClient> origin;
+    private final Lazy<OriginClient> originClient;
 
-    Downloader(Console console, NodeOptions node, Netrc netrc, Duration timeout) {
+    Downloader(Console console, NodeOptions node, Netrc netrc, Duration retryAfterMax) {
         this.console = console;
         this.node = node;
         this.netrc = netrc;
-        this.timeout = timeout;
-        this.origin = new Lazy<>(() -> OriginClient.of(node.originSettingsOrDefaults(), netrc::login));
+        this.retryAfterMax = retryAfterMax;
+        this.originClient = new Lazy<>(() -> OriginClient.of(node.originSettingsOrDefaults(), netrc::login));
         this.exitNotice = new Thread(() -> {
             if (!targetsServedByNode.isEmpty()) {
                 console.note("banyan: the node continues the download if it fits into the cache; 'banyan transfer list"
@@ -63,9 +63,9 @@ final class Downloader implements AutoCloseable {
     /**
      * Downloads, verifies and commits the content. Returns where it came from; see {@link ContentSource.Opened#from}.
      *
-     * @param display opens the progress display for the content's size
+     * @param openProgress opens the progress display for the content's size
      */
-    String download(URI uri, FetchOptions options, ContentTarget target, LongFunction<Progress> display) {
+    String download(URI uri, FetchOptions options, ContentTarget target, LongFunction<Progress> openProgress) {
         Function<String, ContentSource> fallbackToOrigin = reason -> {
             targetsServedByNode.remove(target);
             return originSource(uri, options, reason);
@@ -76,7 +76,7 @@ final class Downloader implements AutoCloseable {
                 targetsServedByNode.add(target);
             }
             String from = new ResumableDownload(
-                            console, HttpUrl.of(uri).toString(), target, fallbackToOrigin, display, timeout)
+                            console, HttpUrl.of(uri).toString(), target, fallbackToOrigin, openProgress, retryAfterMax)
                     .run(first);
             target.commit();
             return from;
@@ -115,12 +115,12 @@ final class Downloader implements AutoCloseable {
         if (reportedReasons.add(reason)) {
             console.note("banyan: downloading directly from the origin: " + reason);
         }
-        return new OriginSource(origin.get(), OriginClient.request(uri, options));
+        return new OriginSource(originClient.get(), OriginClient.request(uri, options));
     }
 
     @Override
     public void close() {
         Threads.removeShutdownHook(exitNotice);
-        origin.ifStarted().ifPresent(OriginClient::close);
+        originClient.ifStarted().ifPresent(OriginClient::close);
     }
 }

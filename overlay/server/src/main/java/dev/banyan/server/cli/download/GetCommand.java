@@ -162,8 +162,8 @@ public final class GetCommand implements Runnable {
         if (listOptions.hasInputFile()) {
             OutputDirectory directory = new OutputDirectory(outputDirectoryOr(""));
             getAll(
-                    listOptions.read(stdin, options, true),
-                    downloader -> (entry, progress) -> getEntry(downloader, directory, entry, progress));
+                    listOptions.readList(stdin, options, true),
+                    downloader -> (entry, progress) -> getListEntry(downloader, directory, entry, progress));
             return;
         }
         if (HubReference.hasHubScheme(url)) {
@@ -190,7 +190,7 @@ public final class GetCommand implements Runnable {
                 ContentTarget target = toStdout
                         ? ContentTarget.stdout(stdout, options.digest())
                         : ContentTarget.file(file, options.digest(), isPrivate)) {
-            withinTimeout(() -> get(downloader, uri, options, target, toStdout ? null : file));
+            withinTimeout(() -> getSingleUrl(downloader, uri, options, target, toStdout ? null : file));
         }
     }
 
@@ -212,7 +212,7 @@ public final class GetCommand implements Runnable {
         HubDirectory directory = new HubDirectory(console, root, snapshot);
         directory.update(() -> getAll(snapshot.selected(), downloader -> (entry, progress) -> {
             try {
-                directory.stage(entry, file -> download(downloader, entry, file, progress, (_, _) -> {}));
+                directory.stage(entry, file -> downloadToFile(downloader, entry, file, progress, (_, _) -> {}));
             } catch (CommandFailedException e) {
                 throw HubClient.withHubAdvice(e);
             }
@@ -237,7 +237,7 @@ public final class GetCommand implements Runnable {
         }
     }
 
-    private void getEntry(
+    private void getListEntry(
             Downloader downloader, OutputDirectory directory, DownloadList.Entry entry, Progress progress) {
         long startNanos = System.nanoTime();
         Path file = directory.prepare(entry.name());
@@ -248,11 +248,11 @@ public final class GetCommand implements Runnable {
             printResult(file, existingBytes.get(), startNanos, "FILE");
             return;
         }
-        download(downloader, entry, file, progress, (bytes, from) -> printResult(file, bytes, startNanos, from));
+        downloadToFile(downloader, entry, file, progress, (bytes, from) -> printResult(file, bytes, startNanos, from));
     }
 
     /** @param done receives the size and the source */
-    private void download(
+    private void downloadToFile(
             Downloader downloader,
             DownloadList.Entry entry,
             Path file,
@@ -294,7 +294,8 @@ public final class GetCommand implements Runnable {
     }
 
     /** @param file null for stdout */
-    private void get(Downloader downloader, URI uri, FetchOptions options, ContentTarget target, @Nullable Path file) {
+    private void getSingleUrl(
+            Downloader downloader, URI uri, FetchOptions options, ContentTarget target, @Nullable Path file) {
         long startNanos = System.nanoTime();
         // The preload starts first, so that its recipients receive the content during the download.
         Optional<SendReport> preload = !targets.isGiven()

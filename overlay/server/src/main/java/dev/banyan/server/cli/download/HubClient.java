@@ -54,7 +54,7 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
     HubSnapshot snapshot(Predicate<String> isWanted) {
         String commit = COMMIT.matcher(reference.revision()).matches()
                 ? reference.revision()
-                : get("revision/" + urlEncode(reference.revision()) + "?expand=sha")
+                : getPage("revision/" + urlEncode(reference.revision()) + "?expand=sha")
                         .body()
                         .path("sha")
                         .asText();
@@ -80,7 +80,7 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
             if (pages == PAGES_MAX || files.size() > DownloadList.ENTRIES_MAX) {
                 throw failure("it exceeds " + DownloadList.ENTRIES_MAX + " files or " + PAGES_MAX + " pages; use -i");
             }
-            Page page = get("tree/" + commit + "?" + query.get());
+            Page page = getPage("tree/" + commit + "?" + query.get());
             for (JsonNode file : page.body()) {
                 if (file.path("type").asText().equals("file")) {
                     String digest = file.hasNonNull("lfs")
@@ -118,7 +118,7 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
                 .replace("%7E", "~");
     }
 
-    private Page get(String target) {
+    private Page getPage(String target) {
         String url = String.join("/", endpoint, "api", reference.type(), reference.owner(), reference.name(), target);
         Retries retries = Retries.forClient(RETRY_AFTER_MAX);
         while (true) {
@@ -138,7 +138,7 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
                 throw failure("the response is not JSON of at most " + PAGE_BYTES_MAX + " bytes; check HF_ENDPOINT");
             } catch (IOException e) {
                 wait = OriginException.findIn(e)
-                        .flatMap(known -> retries.delayAfterFailure(known, 0, System.nanoTime()))
+                        .flatMap(originFailure -> retries.delayAfterFailure(originFailure, 0, System.nanoTime()))
                         .orElseThrow(() -> failure(String.valueOf(e.getMessage())));
             }
             Waiting.pause(wait);

@@ -72,18 +72,19 @@ final class HubDirectory {
                 console.note("banyan: waiting for another download into " + root);
                 lock.lock();
             }
-            Map<String, String> files = readRecordedDigests(contentsFile);
+            Map<String, String> digests = readRecordedDigests(contentsFile);
             stageAll.run();
-            deleteOutdated(files);
+            deleteOutdated(digests);
             snapshot.selected()
                     .forEach(entry ->
-                            files.put(entry.name(), snapshot.file(entry).digest()));
+                            digests.put(entry.name(), snapshot.file(entry).digest()));
             // Request headers may be credentials. Only the owner may then read the digests, because each gives access
             // to the content in the cache.
             boolean isPrivate =
                     !snapshot.selected().getFirst().options().headers().isEmpty();
             (isPrivate ? AtomicFile.at(contentsFile).withPermissions("rw-------") : AtomicFile.at(contentsFile))
-                    .write(Json.line(new Contents(FORMAT, snapshot.reference().toString(), snapshot.commit(), files)));
+                    .write(Json.line(
+                            new Contents(FORMAT, snapshot.reference().toString(), snapshot.commit(), digests)));
             for (Map.Entry<String, Path> file : staged.entrySet()) {
                 AtomicRenamer.system().move(file.getValue(), output.prepare(file.getKey()));
             }

@@ -29,7 +29,7 @@ final class ListDigests {
             Pattern.compile("(?i)[,;|]\"?(?:" + LABELLED + "|(?<!\\p{XDigit}{32}.)" + BARE_HEX + ")");
 
     /** The {@code checksum} query parameter of go-getter, which Terraform and Nomad use. */
-    private static final Pattern PARAMETER = Pattern.compile("(?i)[?&]checksum=(" + LABEL + ":[^&]*)");
+    private static final Pattern CHECKSUM_PARAMETER = Pattern.compile("(?i)[?&]checksum=(" + LABEL + ":[^&]*)");
 
     private ListDigests() {}
 
@@ -52,7 +52,10 @@ final class ListDigests {
         }
         List<String> digests = new ArrayList<>();
         if (urlAndFragment[0].contains("?")) {
-            PARAMETER.matcher(urlAndFragment[0]).results().forEach(found -> digests.add(parse(found.group(1))));
+            CHECKSUM_PARAMETER
+                    .matcher(urlAndFragment[0])
+                    .results()
+                    .forEach(found -> digests.add(parse(found.group(1))));
         }
         if (urlAndFragment.length == 2) {
             for (String part : urlAndFragment[1].replaceAll("(?i)%3[AD]", "=").split("&", -1)) {

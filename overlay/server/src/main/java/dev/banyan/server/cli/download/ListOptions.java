@@ -35,7 +35,7 @@ final class ListOptions {
             paramLabel = "LIST",
             description = "Read URLs from this file, or '-' for stdin. Each line has the form"
                     + " 'URL [sha256:HEX] [out=NAME]'; '#' starts a comment.")
-    private @Nullable String file;
+    private @Nullable String inputFile;
 
     @Option(
             names = "--parallel",
@@ -54,7 +54,7 @@ final class ListOptions {
     private List<String> exclude = List.of();
 
     boolean hasInputFile() {
-        return file != null;
+        return inputFile != null;
     }
 
     int parallel() {
@@ -114,8 +114,8 @@ final class ListOptions {
     }
 
     /** Reads and validates the entire list. Any failure is a usage error. */
-    DownloadList read(InputStream stdin, FetchOptions options, boolean writesFiles) {
-        String name = Objects.requireNonNull(file);
+    DownloadList readList(InputStream stdin, FetchOptions options, boolean writesFiles) {
+        String name = Objects.requireNonNull(inputFile);
         if (name.contains("://")) {
             throw CommandFailedException.usage("-i takes a file or '-', not a URL");
         }

@@ -42,7 +42,7 @@ final class NodeSource implements ContentSource {
     private final Netrc netrc;
     private final String requestId = UUID.randomUUID().toString();
     private final LocalFiles files;
-    private boolean hasReportedNotShared;
+    private boolean hasReportedBypass;
 
     /** The cache file is read directly at most once, so that a retry after a failed read uses the socket. */
     private boolean hasReadCache;
@@ -72,8 +72,8 @@ final class NodeSource implements ContentSource {
             throw failure(response, position);
         }
         Optional<String> bypassReason = header(response, FetchHeaders.BYPASS);
-        if (bypassReason.isPresent() && !hasReportedNotShared) {
-            hasReportedNotShared = true;
+        if (bypassReason.isPresent() && !hasReportedBypass) {
+            hasReportedBypass = true;
             console.note("banyan: this download is not shared with other members: " + bypassReason.get());
         }
         long bytes = Long.parseLong(header(response, FetchHeaders.BYTES).orElse("-1"));

@@ -98,13 +98,13 @@ public final class PreloadCommand implements Runnable {
     private String content = "";
 
     @Mixin
-    private final ListOptions list = new ListOptions();
+    private final ListOptions listOptions = new ListOptions();
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
 
     @Mixin
-    private final FetchArguments fetch = new FetchArguments();
+    private final FetchArguments fetchArguments = new FetchArguments();
 
     @Option(
             names = "--platform",
@@ -125,7 +125,7 @@ public final class PreloadCommand implements Runnable {
     private boolean noPin;
 
     @Mixin
-    private final WaitArguments waiting = new WaitArguments();
+    private final WaitArguments waitArguments = new WaitArguments();
 
     @Option(names = "--json", description = "Print the final state as a JSON object, one for each part of an image.")
     private boolean json;
@@ -155,9 +155,9 @@ public final class PreloadCommand implements Runnable {
 
     @Override
     public void run() {
-        list.validate(spec, List.of("--digest", "--platform"), List.of("--parallel"));
-        if (waiting.detaches()
-                && (list.hasInputFile() || HubReference.hasHubScheme(content) || !content.contains("://"))) {
+        listOptions.validate(spec, List.of("--digest", "--platform"), List.of("--parallel"));
+        if (waitArguments.detaches()
+                && (listOptions.hasInputFile() || HubReference.hasHubScheme(content) || !content.contains("://"))) {
             throw new UsageException(
                     "--detach needs a single URL, because this command starts each transfer of an image, a model or a list");
         }
@@ -188,12 +188,12 @@ public final class PreloadCommand implements Runnable {
             recipients = shuffled.subList(0, Math.min(recipientCount, shuffled.size()));
         }
         try {
-            FetchOptions options = fetch.options(false);
-            if (list.hasInputFile()) {
-                DownloadList entries = list.read(System.in, options, false);
+            FetchOptions options = fetchArguments.options(false);
+            if (listOptions.hasInputFile()) {
+                DownloadList entries = listOptions.readList(System.in, options, false);
                 preloadAll(defaultPinName(entries), "", entries, _ -> Optional.empty());
             } else if (HubReference.hasHubScheme(content)) {
-                HubSnapshot model = list.resolveSnapshot(content, options, console, node, System.getenv());
+                HubSnapshot model = listOptions.resolveSnapshot(content, options, console, node, System.getenv());
                 preloadAll(
                         content,
                         model.commit(),
@@ -229,10 +229,10 @@ public final class PreloadCommand implements Runnable {
     }
 
     private void preloadAll(
-            String name,
+            String defaultName,
             String version,
             List<DownloadList.Entry> entries,
-            Function<DownloadList.Entry, Optional<Long>> bytes) {
+            Function<DownloadList.Entry, Optional<Long>> sizeIfKnown) {
         if (entries.size() > Pins.ENTRIES_MAX && !noPin) {
             throw new IllegalArgumentException(
                     "a pin has at most " + Pins.ENTRIES_MAX + " files, not " + entries.size() + "; add --no-pin");
@@ -242,17 +242,19 @@ public final class PreloadCommand implements Runnable {
         List<PinRequest.File> files = entries.stream()
                 .limit(noPin ? 0 : entries.size())
                 .map(entry -> PinRequest.File.of(
-                        entry.url().toUri(), netrc.addLogin(entry.url().toUri(), entry.options()), bytes.apply(entry)))
+                        entry.url().toUri(),
+                        netrc.addLogin(entry.url().toUri(), entry.options()),
+                        sizeIfKnown.apply(entry)))
                 .toList();
-        runPinned(name, version, files, () -> {
+        runPinned(defaultName, version, files, () -> {
             try (Progress bar = console.progress("sending", 1)) {
-                new ListRunner(console, entries, bar).run(list.parallel(), (entry, progress) -> {
+                new ListRunner(console, entries, bar).run(listOptions.parallel(), (entry, progress) -> {
                     URI uri = entry.url().toUri();
                     SendReport begun;
                     try {
                         begun = beginUnlessTimedOut(client, uri, netrc.addLogin(uri, entry.options()));
                     } catch (CommandFailedException e) {
-                        throw list.hasInputFile() ? e : HubClient.withHubAdvice(e);
+                        throw listOptions.hasInputFile() ? e : HubClient.withHubAdvice(e);
                     }
                     monitor().follow(client, begun, progress);
                 });
@@ -279,7 +281,7 @@ public final class PreloadCommand implements Runnable {
         String name = Objects.requireNonNullElse(pinName, defaultName);
         Function<String, PinRequest> requestWithName =
                 as -> new PinRequest(as, Optional.of(version), files, RecipientFields.of(recipients));
-        if (waiting.detaches() || !pinTemporarily(name, requestWithName.apply(name + TEMPORARY_PIN_SUFFIX))) {
+        if (waitArguments.detaches() || !pinTemporarily(name, requestWithName.apply(name + TEMPORARY_PIN_SUFFIX))) {
             pinAndSend(requestWithName.apply(name), transfers);
             return;
         }
@@ -321,7 +323,7 @@ public final class PreloadCommand implements Runnable {
             return;
         }
         List<String> incompleteMembers = new ArrayList<>(pin.get().unreported());
-        if (!waiting.detaches()
+        if (!waitArguments.detaches()
                 && request.files().stream()
                         .anyMatch(file -> file.download().digest().isEmpty())) {
             // If a file changed at its origin after pinning, it arrived under another cache key, which is not pinned.
@@ -371,13 +373,13 @@ public final class PreloadCommand implements Runnable {
 
     private TransferMonitor monitor() {
         WaitTarget wait = recipientCount > 0 ? new WaitTarget(recipientCount) : WaitTarget.FOR_ALL;
-        return new TransferMonitor(console, signals, node, waiting.detaches() ? WaitTarget.NONE : wait, json)
+        return new TransferMonitor(console, signals, node, waitArguments.detaches() ? WaitTarget.NONE : wait, json)
                 .withTimeout(remainingTime());
     }
 
     /** The time left of --timeout, which all transfers of an image or a list share; negative once it has passed. */
     private Optional<Duration> remainingTime() {
-        return waiting.limit().map(time -> time.minusNanos(System.nanoTime() - startNanos));
+        return waitArguments.limit().map(time -> time.minusNanos(System.nanoTime() - startNanos));
     }
 
     /**

@@ -27,7 +27,7 @@ final class ResumableDownload {
     private final Console console;
     private final String url;
     private final ContentTarget target;
-    private final Function<String, ContentSource> directSource;
+    private final Function<String, ContentSource> fallbackToOrigin;
     private final LongFunction<Progress> openProgress;
     private final Retries retries;
 
@@ -41,7 +41,7 @@ final class ResumableDownload {
      * Prepares a download.
      *
      * @param url the URL without secrets; it appears in messages, and identifies the {@link PartialFile}'s content
-     * @param directSource returns a source that reads from the origin; its argument is the reason for bypassing the node
+     * @param fallbackToOrigin returns a source that reads from the origin; its argument is the reason for bypassing the node
      * @param openProgress opens the progress display for the content's size
      * @param retryAfterMax how long to keep honouring {@code Retry-After} while the download makes no progress
      */
@@ -49,13 +49,13 @@ final class ResumableDownload {
             Console console,
             String url,
             ContentTarget target,
-            Function<String, ContentSource> directSource,
+            Function<String, ContentSource> fallbackToOrigin,
             LongFunction<Progress> openProgress,
             Duration retryAfterMax) {
         this.console = console;
         this.url = url;
         this.target = target;
-        this.directSource = directSource;
+        this.fallbackToOrigin = fallbackToOrigin;
         this.openProgress = openProgress;
         this.retries = Retries.forClient(retryAfterMax);
     }
@@ -77,7 +77,7 @@ final class ResumableDownload {
                 } catch (ContentSource.ContentChangedException e) {
                     restart();
                 } catch (NotSharedException e) {
-                    source = directSource.apply(String.valueOf(e.getMessage()));
+                    source = fallbackToOrigin.apply(String.valueOf(e.getMessage()));
                 } catch (ContentSource.OriginUnavailableException e) {
                     awaitRetry(e, e.answered, e.retryAfter);
                 } catch (IOException e) {
@@ -122,7 +122,7 @@ final class ResumableDownload {
     private ContentSource recoverFromInterruption(ContentSource source, IOException failure, Duration attemptDuration) {
         if (source instanceof NodeSource node) {
             if (!node.isReachable()) {
-                return directSource.apply("the node no longer responds");
+                return fallbackToOrigin.apply("the node no longer responds");
             }
             if (attemptDuration.compareTo(NODE_IDLE_TIMEOUT_MIN) >= 0) {
                 // Probably the node's idle timeout, so retry at once. These retries are finite: the node's own

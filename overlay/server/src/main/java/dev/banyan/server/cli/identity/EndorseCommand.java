@@ -60,12 +60,12 @@ public final class EndorseCommand implements Runnable {
     @Override
     public void run() {
         NodeSettings settings = NodeSettings.of(node.settings().config());
-        SecuritySettings.Files files = settings.security().credentials().orElse(null);
+        SecuritySettings.Files credentials = settings.security().credentials().orElse(null);
         AdminClient client = node.client();
         try {
             Signer authority = new CaDirectory(directory).read().signer();
-            if (files == null
-                    || !Certificates.isAnchored(authority.chain(), PemFile.readCertificates(files.trusted()))) {
+            if (credentials == null
+                    || !Certificates.isAnchored(authority.chain(), PemFile.readCertificates(credentials.trusted()))) {
                 throw new CommandFailedException("node " + settings.name() + " does not trust the CA in " + directory
                         + "; add it to banyan.security.trusted on all nodes first");
             }

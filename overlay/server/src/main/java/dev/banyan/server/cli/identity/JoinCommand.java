@@ -98,7 +98,7 @@ public final class JoinCommand implements Runnable {
             join.options.directory = directory;
             outcome = join.join(new NodeSetup(join.options, config, directory), link);
         }
-        if (!outcome.route().equals(JoinRoute.DIRECT)) {
+        if (!outcome.route().equals(JoinRoute.DIRECT_DESCRIPTION)) {
             console.note("joined; route: " + outcome.route());
         }
     }
@@ -116,7 +116,8 @@ public final class JoinCommand implements Runnable {
         setup.checkLabelsAndHooks();
         // Rejects an invalid --address before anything is created or contacted.
         setup.linkSettings();
-        JoinRoute routes = new JoinRoute(configuredLink, Optional.ofNullable(proxy), System.getenv(), console::error);
+        JoinRoute routeChooser =
+                new JoinRoute(configuredLink, Optional.ofNullable(proxy), System.getenv(), console::error);
         IdentityDirectory identity = setup.identity();
         try (Closeable ignored = setup.lock()) {
             boolean isNew = !identity.hasCertificate();
@@ -124,7 +125,7 @@ public final class JoinCommand implements Runnable {
                 requireSameIssuer(setup, token);
             }
             long startNanos = System.nanoTime();
-            ProxySettings route = routes.choose(identity, token.issuer(), timeout);
+            ProxySettings route = routeChooser.choose(identity, token.issuer(), timeout);
             Duration remainingTimeout = timeout.minusSeconds(
                     Math.min(timeout.toSeconds(), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)));
             ListenSettings link = setup.linkSettings(token.issuer().addresses(), route);
@@ -132,12 +133,12 @@ public final class JoinCommand implements Runnable {
                     isNew || identity.certificate().getNotAfter().toInstant().isBefore(Instant.now());
             if (isNew) {
                 // Record the route first: once the certificate exists, a repeated command uses only the recorded route.
-                routes.store(identity, route);
+                routeChooser.store(identity, route);
                 try {
                     enrol(setup, token, link, route, remainingTimeout);
                 } finally {
                     if (!identity.hasCertificate()) {
-                        routes.store(identity, ProxySettings.DIRECT);
+                        routeChooser.store(identity, ProxySettings.DIRECT);
                     }
                 }
             } else {
@@ -153,7 +154,7 @@ public final class JoinCommand implements Runnable {
                             console::error);
                 }
             }
-            routes.store(identity, route);
+            routeChooser.store(identity, route);
             setup.writeConfig(link, isNew, List.of());
             if (route.proxy().isPresent()
                     && !identity.enrolmentSettings().getString("role").equals("edge")) {

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 /** Chooses a direct or proxied route to the certificate issuer, and stores it for the joined node. Blocking. */
 final class JoinRoute {
     /** The description of the route without a proxy. */
-    static final String DIRECT = "direct";
+    static final String DIRECT_DESCRIPTION = "direct";
 
     private final Section linkConfig;
     private final Optional<ProxySettings> proxyOption;
@@ -30,15 +30,15 @@ final class JoinRoute {
 
     /**
      * @param linkConfig the section {@code banyan.link} of the existing configuration
-     * @param url the value of {@code --proxy}
+     * @param proxyUrl the value of {@code --proxy}
      * @throws CommandFailedException if the URL is malformed, or contradicts the configuration
      */
-    JoinRoute(Section linkConfig, Optional<String> url, Map<String, String> environment, Consumer<String> notes) {
+    JoinRoute(Section linkConfig, Optional<String> proxyUrl, Map<String, String> environment, Consumer<String> notes) {
         this.linkConfig = linkConfig;
         this.environment = environment;
         this.notes = notes;
         try {
-            this.proxyOption = url.map(text -> ProxySettings.of(text, noProxy()));
+            this.proxyOption = proxyUrl.map(text -> ProxySettings.of(text, noProxy()));
         } catch (IllegalArgumentException e) {
             throw CommandFailedException.usage("--proxy " + e.getMessage());
         }
@@ -103,7 +103,7 @@ final class JoinRoute {
                 .allMatch(address -> route.proxyFor(address).isEmpty());
         return route.proxy()
                 .map(proxy -> (isBypassed ? "direct to the issuer, otherwise " : "") + "through the proxy " + proxy)
-                .orElse(DIRECT);
+                .orElse(DIRECT_DESCRIPTION);
     }
 
     private static List<InetSocketAddress> addresses(IssuerLocation issuer) {

@@ -48,7 +48,7 @@ import java.util.stream.Collectors;
  * writing its configuration file. An existing file is appended to, never replaced. Blocking.
  */
 final class NodeSetup {
-    private static final int LINK_PORT = 7360;
+    private static final int DEFAULT_LINK_PORT = 7360;
     private static final int PORT_MAX = 65_535;
 
     /** By default, the control port is this far below the link port, and the admin port this far above it. */
@@ -158,7 +158,7 @@ final class NodeSetup {
      * @param peers the addresses that this machine must be able to reach through {@code route}
      */
     ListenSettings linkSettings(List<String> peers, ProxySettings route) {
-        int port = existing.getInt("link.port") == 0 ? LINK_PORT : existing.getInt("link.port");
+        int port = existing.getInt("link.port") == 0 ? DEFAULT_LINK_PORT : existing.getInt("link.port");
         String address = options.address != null ? options.address : configuredHost();
         if (options.address == null && (address.isEmpty() || (hasLostAddress() && isAddressDetected()))) {
             address = LocalMachine.addressToward(peers, route);
@@ -334,7 +334,7 @@ final class NodeSetup {
         if (options.directory == null) {
             return options.address == null || !link.host().matches("127\\.(?!0\\.0\\.1$).*");
         }
-        return link.port() == LINK_PORT
+        return link.port() == DEFAULT_LINK_PORT
                 && !link.host().startsWith("127.")
                 && (Hosts.isWildcard(link.host()) || link.host().equals(LocalMachine.addressToward(List.of())));
     }

@@ -67,7 +67,7 @@ public final class RestoreCommand implements Runnable {
             node.selectFile(directory.resolve("node.conf"));
         }
         Path config = node.fileToSetUp();
-        IssuerBackup backup = read();
+        IssuerBackup backup = readBackup();
         Path state = Files.exists(config)
                 ? node.stateDirectory()
                 : directory != null ? config.resolveSibling("state") : backup.stateDirectory();
@@ -92,7 +92,7 @@ public final class RestoreCommand implements Runnable {
         NodeSetup.printStartCommand(console, config);
     }
 
-    private IssuerBackup read() {
+    private IssuerBackup readBackup() {
         boolean isStdin = file.toString().equals("-");
         try (InputStream in = isStdin ? new Stdin(System.in) : Files.newInputStream(file)) {
             return IssuerBackup.read(in);

@@ -125,15 +125,15 @@ public final class RevokeCommand implements Runnable {
         try {
             if (importFile != null) {
                 DurableRecord record = applyOnIssuer(readRevocation(importFile));
-                submitAndAwait(node.client(), record);
+                submitAndAwaitConfirmations(node.client(), record);
                 requireCovered(record);
             } else if (name != null && exportFile != null && caDirectory != null) {
                 if (Files.isRegularFile(exportFile) && Files.size(exportFile) > 0) {
                     // Fail unless the file is an earlier export, so that a typo cannot overwrite a file of the CA.
                     readRevocation(exportFile);
                 }
-                DurableRecord record =
-                        sign(name, new CaDirectory(caDirectory), new IssuerDirectory(caDirectory), false, List.of());
+                DurableRecord record = signAndStore(
+                        name, new CaDirectory(caDirectory), new IssuerDirectory(caDirectory), false, List.of());
                 Files.writeString(exportFile, RecordCodec.toText(record));
                 console.print(
                         "wrote " + exportFile + "; " + name + " is not revoked until you run 'banyan revoke --import "
@@ -193,7 +193,7 @@ public final class RevokeCommand implements Runnable {
 
     /**
      * Returns the target's enrolment; empty if it is missing or damaged. Damage must not block a revocation. {@link
-     * #sign} and {@link #requireCovered} report it.
+     * #signAndStore} and {@link #requireCovered} report it.
      */
     private static Optional<EnrolledNode> enrolmentIfIntact(IssuerDirectory issuer, String target) {
         try {
@@ -248,16 +248,16 @@ public final class RevokeCommand implements Runnable {
                 client.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(target));
         List<String> stillValidRecordDigests = RecordSignatures.digestsKeptOnRevocation(
                 target, RecordFiles.in(node.stateDirectory()).load());
-        DurableRecord record = sign(
+        DurableRecord record = signAndStore(
                 target,
                 caDirectory == null ? issuer.ca() : new CaDirectory(caDirectory),
                 issuer,
                 isMember,
                 stillValidRecordDigests);
-        submitAndAwait(client, applyOnIssuer(record));
+        submitAndAwaitConfirmations(client, applyOnIssuer(record));
     }
 
-    private DurableRecord sign(
+    private DurableRecord signAndStore(
             String target,
             CaDirectory ca,
             IssuerDirectory issuer,
@@ -299,7 +299,7 @@ public final class RevokeCommand implements Runnable {
         }
     }
 
-    private void submitAndAwait(AdminClient client, DurableRecord record) {
+    private void submitAndAwaitConfirmations(AdminClient client, DurableRecord record) {
         long startNanos = System.nanoTime();
         String text = RecordCodec.toText(record);
         RecordFiles localRecords = RecordFiles.in(node.stateDirectory());

@@ -52,7 +52,7 @@ public final class ImageCommand {
                     String repository,
             @Option(names = "--json", description = "Print a JSON array.") boolean json,
             @Mixin NodeOptions node) {
-        Optional<PushedName> typedName = Optional.ofNullable(repository).map(this::parse);
+        Optional<PushedName> typedName = Optional.ofNullable(repository).map(this::parseName);
         ImageClient client = node.localOrRemoteClient(console).images();
         String repositoryFilter =
                 typedName.map(name -> client.nameOnNode(name).repository()).orElse("");
@@ -80,7 +80,7 @@ public final class ImageCommand {
             @Parameters(paramLabel = "IMAGE", description = "NAME:TAG or NAME@DIGEST.") String image,
             @Option(names = "--json", description = "Print a JSON object.") boolean json,
             @Mixin NodeOptions node) {
-        PushedName typedName = parse(image);
+        PushedName typedName = parseName(image);
         ImageClient client = node.localOrRemoteClient(console).images();
         PushedName nameOnNode = client.nameOnNode(typedName);
         ImageLine found = client.list().stream()
@@ -123,7 +123,7 @@ public final class ImageCommand {
             @Option(names = "--all-tags", description = "Remove the whole repository NAME.") boolean allTags,
             @Option(names = "--json", description = "Print the removed images as a JSON array.") boolean json,
             @Mixin NodeOptions node) {
-        PushedName typedName = parse(image);
+        PushedName typedName = parseName(image);
         ImageClient client = node.localOrRemoteClient(console).images();
         PushedName nameOnNode = client.nameOnNode(typedName);
         List<ImageLine> removed = client.remove(nameOnNode.equals(typedName) ? image : nameOnNode.toString(), allTags);
@@ -134,7 +134,7 @@ public final class ImageCommand {
         }
     }
 
-    private PushedName parse(String image) {
+    private PushedName parseName(String image) {
         try {
             return PushedName.parse(image);
         } catch (IllegalArgumentException e) {

@@ -92,7 +92,7 @@ final class PushCommand implements Runnable {
     private int maxFailures;
 
     @Mixin
-    private final WaitArguments waiting = new WaitArguments();
+    private final WaitArguments waitArguments = new WaitArguments();
 
     @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
@@ -113,7 +113,7 @@ final class PushCommand implements Runnable {
         ImageRequest request = request();
         ImageClient.Archive archive = ImageSource.of(file);
         AdminClient admin = node.localOrRemoteClient(console);
-        admin.setWaitLimit(waiting.limit());
+        admin.setWaitLimit(waitArguments.limit());
         TargetOptions.selector(where).ifPresent(it -> LabelCheck.checkBeforeStoring(it, console, admin));
         ImageClient client = admin.images();
         PushReport pushed = client.push(archive, file.toString().equals("-") ? "stdin" : file.toString(), request);
@@ -124,11 +124,15 @@ final class PushCommand implements Runnable {
                             console.print("pushing " + ImageText.name(one) + " (" + Format.bytes(one.bytes()) + ")"));
             pushed.expired().forEach(one -> console.print("expired " + ImageText.name(one)));
         }
-        boolean detach = waiting.detaches();
+        boolean detach = waitArguments.detaches();
         PushProgress progress = new PushProgress();
         PushReport lastReport = detach
                 ? pushed
-                : awaitPush(client, pushed.images().getFirst().push(), progress, admin.remainingWait(waiting.limit()));
+                : awaitPush(
+                        client,
+                        pushed.images().getFirst().push(),
+                        progress,
+                        admin.remainingWait(waitArguments.limit()));
         List<String> notes = new ArrayList<>(pushed.notes());
         if (!detach) {
             lastReport.notes().forEach(note -> console.note("banyan: " + note));

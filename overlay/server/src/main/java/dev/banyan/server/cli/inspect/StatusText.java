@@ -27,7 +27,7 @@ public final class StatusText {
 
     private static final int LABEL_WIDTH = "links ended".length() + 2;
 
-    private final List<List<String>> lines = new ArrayList<>();
+    private final List<List<String>> rows = new ArrayList<>();
     private final int width; // the room for a value, without its label
 
     private final Listing listing;
@@ -68,7 +68,7 @@ public final class StatusText {
                         + failedSuffix(status.transferEnds()));
         text.addDownloads(status.fetched());
         text.addFullDisks(status.resources());
-        return Columns.lines(Columns.left(2), text.lines);
+        return Columns.lines(Columns.left(2), text.rows);
     }
 
     private void addFullDisks(NodeStatus.Resources resources) {
@@ -102,7 +102,7 @@ public final class StatusText {
     private void addLine(String name, String value) {
         String label = name;
         for (String part : Wrapping.lines(value, width, 2)) {
-            lines.add(List.of(label, part));
+            rows.add(List.of(label, part));
             label = "";
         }
     }
@@ -186,7 +186,7 @@ public final class StatusText {
         listing.shownRows(ordered)
                 .forEach(m -> members.row(
                         List.of(m.name(), m.address(), m.status(), m.reachable() ? "reachable" : "UNREACHABLE")));
-        members.lines(width).forEach(member -> lines.add(List.of("", member)));
+        members.lines(width).forEach(member -> rows.add(List.of("", member)));
         listing.moreLine(ordered.size(), "see --json").forEach(rest -> addLine("", rest));
     }
 

@@ -78,8 +78,8 @@ final class IssuerPod {
         Optional<JoinToken> token = secret.token();
         // Publish no token if the administrator supplies one (an "operator token"). Earlier Helm charts required one,
         // so a mounted token that the Helm values do not name also counts, unless a token is already published.
-        if (workload.hasOperatorToken()
-                || (pod.hasOperatorToken() && !pod.core().hasOperatorToken() && token.isEmpty())) {
+        if (workload.namesOperatorToken()
+                || (pod.hasOperatorToken() && !pod.core().namesOperatorToken() && token.isEmpty())) {
             issuer.deleteToken(id);
             token = Optional.empty();
         } else if (token.isEmpty()

@@ -35,9 +35,9 @@ record Pod(
     /**
      * The StatefulSet of the core pods, or the DaemonSet of the edge pods.
      *
-     * @param hasOperatorToken whether the Helm values name a join token Secret that the administrator supplies
+     * @param namesOperatorToken whether the Helm values name a join token Secret that the administrator supplies
      */
-    record Workload(String name, String serviceAccount, boolean hasOperatorToken) {
+    record Workload(String name, String serviceAccount, boolean namesOperatorToken) {
         static Workload from(Section section) {
             return new Workload(section.text("name"), section.text("service-account"), section.flag("operator-token"));
         }

@@ -136,29 +136,29 @@ public final class PodCommand {
      * the step still waits. Throws after {@link #ERROR_DURATION_MAX} of I/O errors.
      */
     private Optional<String> retryUntilDone(Step step, Duration limit) throws InterruptedException {
-        long began = System.nanoTime();
-        long lastWithoutError = began;
+        long startNanos = System.nanoTime();
+        long lastWithoutErrorNanos = startNanos;
         Optional<String> loggedReason = Optional.empty();
         while (true) {
             Optional<String> waitReason;
             try {
                 waitReason = step.attempt();
-                lastWithoutError = System.nanoTime();
+                lastWithoutErrorNanos = System.nanoTime();
             } catch (IOException e) {
                 waitReason = Optional.of(String.valueOf(e.getMessage()));
-                if (System.nanoTime() - lastWithoutError > ERROR_DURATION_MAX.toNanos()) {
+                if (System.nanoTime() - lastWithoutErrorNanos > ERROR_DURATION_MAX.toNanos()) {
                     throw new CommandFailedException(waitReason.get(), e);
                 }
             }
-            long waited = System.nanoTime() - began;
-            if (waitReason.isEmpty() || waited > limit.toNanos()) {
+            long waitedNanos = System.nanoTime() - startNanos;
+            if (waitReason.isEmpty() || waitedNanos > limit.toNanos()) {
                 return waitReason;
             }
             if (!waitReason.equals(loggedReason)) {
                 console.print(waitReason.get());
                 loggedReason = waitReason;
             }
-            TimeUnit.NANOSECONDS.sleep(Math.clamp(waited / POLL_DIVISOR, POLL_MIN.toNanos(), POLL_MAX.toNanos()));
+            TimeUnit.NANOSECONDS.sleep(Math.clamp(waitedNanos / POLL_DIVISOR, POLL_MIN.toNanos(), POLL_MAX.toNanos()));
         }
     }
 }

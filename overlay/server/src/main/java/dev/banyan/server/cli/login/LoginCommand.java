@@ -35,7 +35,7 @@ public final class LoginCommand implements Runnable {
             names = "--print",
             description =
                     "Store nothing, and print a password for the remote port: the token in BANYAN_TOKEN or the stored one, or a session if the grant uses OIDC.")
-    private boolean print;
+    private boolean printsPassword;
 
     /** Catches a token that is passed as an argument, which picocli would otherwise echo in its error message. */
     @Parameters(hidden = true)
@@ -58,7 +58,7 @@ public final class LoginCommand implements Runnable {
                     "login takes no argument, because other users can see those; enter the token at the prompt, or pipe it in");
         }
         NodeChoice choice = new NodeChoice(NodeOptions.defaultFile(), console.environment());
-        if (print) {
+        if (printsPassword) {
             String password = choice.nodeOfToken(console).authenticate();
             console.makeOutPrivate();
             console.print(password);

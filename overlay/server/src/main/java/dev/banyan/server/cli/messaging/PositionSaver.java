@@ -27,7 +27,7 @@ final class PositionSaver implements AutoCloseable {
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(task -> Threads.daemon("banyan-acknowledger", task));
     private boolean suppressesWarning;
-    private boolean isClosed;
+    private boolean hasStoppedSaving;
 
     PositionSaver(Console console, PrintedEvents printed, Acknowledger acknowledger) {
         this.console = console;
@@ -42,7 +42,7 @@ final class PositionSaver implements AutoCloseable {
 
     /** Acknowledges the events that have been read. Only the first of consecutive failures is reported; the next call tries again. */
     synchronized void save() {
-        if (isClosed) {
+        if (hasStoppedSaving) {
             return;
         }
         try {
@@ -58,7 +58,7 @@ final class PositionSaver implements AutoCloseable {
 
     /** Stops saving. If an event has been read, acknowledges it, ends the subscription, and waits until the position is on disk. */
     synchronized void end() {
-        isClosed = true;
+        hasStoppedSaving = true;
         printed.lastReadAck().ifPresent(ack -> acknowledger.acknowledge(ack, true));
     }
 
@@ -67,13 +67,13 @@ final class PositionSaver implements AutoCloseable {
      * delivery attempt.
      */
     synchronized void endWithoutFailedDelivery() {
-        isClosed = true;
+        hasStoppedSaving = true;
         acknowledger.acknowledge(printed.lastReadAck().orElse(null), true);
     }
 
     /** Ends the subscription early, after a termination signal or a gap. Does nothing if saving has stopped. */
     synchronized void endEarly(boolean hasDeliveryLimit) {
-        if (isClosed) {
+        if (hasStoppedSaving) {
             return;
         }
         if (hasDeliveryLimit) {
@@ -89,7 +89,7 @@ final class PositionSaver implements AutoCloseable {
         timer.shutdown();
         suppressesWarning = true;
         save();
-        isClosed = true;
+        hasStoppedSaving = true;
         printed.forgetEvents();
     }
 }

@@ -63,10 +63,10 @@ public final class SubscribeCommand implements Runnable {
     private static final Duration EXPLAIN_DELAY_AFTER = Duration.ofSeconds(3);
 
     /** How long to wait for a stalled reader of stdout before saving the position, while no event arrives. */
-    private static final Duration IDLE_STALL_TIMEOUT = Duration.ofMillis(3);
+    private static final Duration SHORT_STALL_TIMEOUT = Duration.ofMillis(3);
 
-    /** Replaces {@link #IDLE_STALL_TIMEOUT} at the end of the subscription, and throughout with --max-deliveries. */
-    private static final Duration FINAL_STALL_TIMEOUT = Duration.ofSeconds(10);
+    /** Replaces {@link #SHORT_STALL_TIMEOUT} at the end of the subscription, and throughout with --max-deliveries. */
+    private static final Duration LONG_STALL_TIMEOUT = Duration.ofSeconds(10);
 
     /** The wait before a reconnection doubles from RETRY_MIN to RETRY_MAX. */
     private static final Duration RETRY_MIN = Duration.ofMillis(250);
@@ -317,7 +317,7 @@ public final class SubscribeCommand implements Runnable {
             Runnable onIdle = () -> {
                 explainDelay();
                 // With --max-deliveries, no message arrives until the previous one is acknowledged, so wait longer.
-                printed.awaitReader(maxDeliveries == null ? IDLE_STALL_TIMEOUT : FINAL_STALL_TIMEOUT);
+                printed.awaitReader(maxDeliveries == null ? SHORT_STALL_TIMEOUT : LONG_STALL_TIMEOUT);
                 saver.save();
             };
             if (!usesEventIds()) {
@@ -399,7 +399,7 @@ public final class SubscribeCommand implements Runnable {
     /** Saves the position and ends the subscription. Throws if there was a gap that is not tolerated. */
     private void finish(PositionSaver saver) {
         isFinished = true;
-        if (!console.outFailed() && !printed.awaitReader(FINAL_STALL_TIMEOUT)) {
+        if (!console.outFailed() && !printed.awaitReader(LONG_STALL_TIMEOUT)) {
             console.note(
                     "banyan: warning: the last messages have not been read from stdout, and will be delivered again");
         }

@@ -74,7 +74,7 @@ final class ReadinessNotifier {
             }
             Duration waited = Duration.ofNanos(nanoClock.getAsLong() - startNanos);
             if (effectiveTimeout.isPresent() && waited.compareTo(effectiveTimeout.get()) >= 0) {
-                throw recordFailure("the node is not ready after " + Durations.format(effectiveTimeout.get()) + ": "
+                throw markStartFailed("the node is not ready after " + Durations.format(effectiveTimeout.get()) + ": "
                         + problem.get());
             }
             if (hasFailedBefore && waited.compareTo(nextStatusAfter) >= 0) {
@@ -115,7 +115,7 @@ final class ReadinessNotifier {
         return Path.of(environment.getOrDefault("RUNTIME_DIRECTORY", "").split(":", 2)[0], "start-failed");
     }
 
-    private CommandFailedException recordFailure(String cause) {
+    private CommandFailedException markStartFailed(String cause) {
         try {
             Files.createFile(failureMarker());
             return new CommandFailedException(

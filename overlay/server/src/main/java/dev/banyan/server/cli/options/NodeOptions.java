@@ -51,7 +51,7 @@ public final class NodeOptions {
     private List<String> overrides = new ArrayList<>();
 
     /** Whether the options select a local node although BANYAN_TOKEN is set. Suggested commands must then do so too. */
-    private boolean overridesToken;
+    private boolean bypassesToken;
 
     /** The result of {@link #localOrRemoteClient}, cached so that a command uses one connection and one session. */
     private @Nullable AdminClient cachedClient;
@@ -136,7 +136,7 @@ public final class NodeOptions {
     /** Returns these options, each preceded by a space, for use in a suggested command. */
     public String asArguments() {
         StringBuilder arguments = new StringBuilder();
-        if (!usesDefaultFile() || (overridesToken && overrides.isEmpty())) {
+        if (!usesDefaultFile() || (bypassesToken && overrides.isEmpty())) {
             arguments.append(" --node ").append(ShellWord.of(config));
         }
         overrides.forEach(override -> arguments.append(" --set ").append(ShellWord.of(override)));
@@ -185,7 +185,7 @@ public final class NodeOptions {
     public AdminClient localOrRemoteClient(Console console) {
         if (cachedClient == null) {
             boolean selectsLocalNode = selectsLocalNode();
-            overridesToken = selectsLocalNode && console.environment().containsKey(AccessToken.VARIABLE);
+            bypassesToken = selectsLocalNode && console.environment().containsKey(AccessToken.VARIABLE);
             Optional<RemoteNode> remote = selectsLocalNode
                     ? Optional.empty()
                     : new NodeChoice(config, console.environment()).chooseRemote(console);

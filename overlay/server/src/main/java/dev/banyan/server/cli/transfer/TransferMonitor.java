@@ -166,7 +166,7 @@ public final class TransferMonitor {
 
     /** Polls until the wait target is reached or the timeout has passed, and returns the last report. */
     private SendReport watch(AdminClient client, SendReport initial, Progress progress) {
-        StallDetector stall = new StallDetector();
+        StallDetector stallDetector = new StallDetector();
         SendReport report = initial;
         long shownBytes = 0;
         long startNanos = System.nanoTime();
@@ -182,7 +182,7 @@ public final class TransferMonitor {
                     || waitTimeout.filter(time -> waited.compareTo(time) >= 0).isPresent()) {
                 return report;
             }
-            stall.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
+            stallDetector.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
             Waiting.pause(Duration.ofNanos(Math.max(0, nextPollNanos - System.nanoTime())));
             nextPollNanos = System.nanoTime()
                     + Math.min(POLL_INTERVAL_MAX.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_DIVISOR);

@@ -31,7 +31,7 @@ final class ClusterCheck {
     private final NodeSettings nodeSettings;
     private final Machine machine;
     /** Whether the node is running in a cluster with at least one other reachable member. */
-    private final boolean isMember;
+    private final boolean isClusteredWithOthers;
 
     private final String ownAddress;
     private final List<Finding> findings = new ArrayList<>();
@@ -44,7 +44,7 @@ final class ClusterCheck {
         this.overlaySettings = overlaySettings;
         this.nodeSettings = nodeSettings;
         this.machine = machine;
-        this.isMember = runningStatus
+        this.isClusteredWithOthers = runningStatus
                 .filter(status -> status.membership().state().equals("MEMBER"))
                 // A node that is cut off also reports MEMBER, for a cluster of its own.
                 .filter(status -> status.membership().members().stream()
@@ -73,7 +73,8 @@ final class ClusterCheck {
             boolean anySeedAnswers = diagnoses.stream().anyMatch(diagnosis -> diagnosis.outcome() == Outcome.ANSWERS);
             for (Diagnosis diagnosis : diagnoses) {
                 // If this node is a seed itself, the other seeds need not be running: it then founds the cluster.
-                boolean isHarmless = isMember || anySeedAnswers || (isSeed && diagnosis.outcome() == Outcome.NOBODY);
+                boolean isHarmless =
+                        isClusteredWithOthers || anySeedAnswers || (isSeed && diagnosis.outcome() == Outcome.NOBODY);
                 describeFault(diagnosis)
                         .ifPresent(text -> findings.add(
                                 new Finding(CHECK, !isHarmless || diagnosis.outcome() == Outcome.DISTRUSTED, text)));

@@ -100,7 +100,7 @@ public final class Doctor {
                 PlatformCheck.run(settings.stateDirectory(), settings.group().receiveDirectory()));
         CongestionCheck.run(settings.link(), running.map(NodeStatus::pid), machine)
                 .ifPresent(findings::add);
-        boolean arePortsFree = running.isEmpty() && hostsOk && checkPorts(settings, admin);
+        boolean arePortsFree = running.isEmpty() && hostsOk && checkPortsAreFree(settings, admin);
         running.ifPresent(this::checkRunningNode);
         running.filter(_ -> linkHostOk && settings.edge().inbound())
                 .flatMap(status -> AddressCheck.run(
@@ -238,17 +238,17 @@ public final class Doctor {
         }
     }
 
-    private boolean checkPorts(NodeSettings settings, AdminSettings admin) {
+    private boolean checkPortsAreFree(NodeSettings settings, AdminSettings admin) {
         ListenSettings control = settings.control();
         ListenSettings link = settings.link().listen();
         boolean controlFree =
-                settings.edge().isEdge() || checkPort("banyan.control.port", control.host(), control.port());
-        boolean linkFree = !settings.edge().inbound() || checkPort("banyan.link.port", link.host(), link.port());
-        boolean adminFree = checkPort("banyan.admin.port", admin.host(), admin.port());
+                settings.edge().isEdge() || checkPortIsFree("banyan.control.port", control.host(), control.port());
+        boolean linkFree = !settings.edge().inbound() || checkPortIsFree("banyan.link.port", link.host(), link.port());
+        boolean adminFree = checkPortIsFree("banyan.admin.port", admin.host(), admin.port());
         return controlFree && linkFree && adminFree;
     }
 
-    private boolean checkPort(String key, String host, int port) {
+    private boolean checkPortIsFree(String key, String host, int port) {
         try {
             Optional<String> why = bindError(InetAddress.getByName(host), port);
             why.ifPresent(reason -> addProblem(

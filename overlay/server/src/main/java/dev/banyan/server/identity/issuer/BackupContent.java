@@ -36,7 +36,7 @@ record BackupContent(
     private static final String FORMAT = "1";
     private static final int BYTES_MAX = 256 << 20;
     private static final int HEAD_BYTES = 128;
-    private static final int COLUMNS = 76;
+    private static final int BASE64_LINE_CHARS = 76;
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
@@ -51,7 +51,7 @@ record BackupContent(
         }
         byte[] body = compressed.toByteArray();
         return MAGIC + " " + FORMAT + " " + Sha256.prefixedHex(body) + "\n"
-                + Base64.getMimeEncoder(COLUMNS, new byte[] {'\n'}).encodeToString(body) + "\n";
+                + Base64.getMimeEncoder(BASE64_LINE_CHARS, new byte[] {'\n'}).encodeToString(body) + "\n";
     }
 
     static BackupContent decode(InputStream in) throws IOException {

@@ -155,7 +155,7 @@ public final class Issuer {
                 return withFailureLimit(
                         clientAddress + " " + (isKnown ? CertificateNames.normalized(request.name()) : "?"),
                         description,
-                        () -> renew(received));
+                        () -> renewOrDeclare(received));
             }
             Optional<TokenEntry> token = directory.token(request.tokenId());
             String[] secretParts = request.secret().split(JoinToken.PROOF_SEPARATOR, 2);
@@ -242,7 +242,7 @@ public final class Issuer {
                 host.trust().revocationsOf(name),
                 host.isMember(name),
                 name.equalsIgnoreCase(host.name()),
-                nodePermittingSender(name));
+                nodeThatReserves(name));
         Optional<EnrolledNode> sameMachine = nameState.enrolled().filter(node -> received.claimsKey(node.keyId()));
         String machineKeyId = sameMachine.map(EnrolledNode::keyId).orElseGet(() -> Certificates.keyId(request.key()));
         JoinRules.Decision decision = JoinRules.decide(token, directory.uses(token), nameState, machineKeyId, now);
@@ -310,7 +310,7 @@ public final class Issuer {
         return granted(chain, now, token.terms().deployers());
     }
 
-    private Optional<String> nodePermittingSender(String name) {
+    private Optional<String> nodeThatReserves(String name) {
         return nodes.values().stream()
                 .filter(node ->
                         node.declaration().senders().contains(CertificateNames.normalized(name)) && isActive(node))
@@ -335,7 +335,7 @@ public final class Issuer {
                         true)));
     }
 
-    private EnrolResponse renew(EnrolRequest.Received received) throws IOException {
+    private EnrolResponse renewOrDeclare(EnrolRequest.Received received) throws IOException {
         EnrolRequest request = received.request();
         String name = request.name();
         X509Certificate current = request.chain().getFirst();

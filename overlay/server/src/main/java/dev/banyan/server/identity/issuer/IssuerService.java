@@ -198,7 +198,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     }
 
     /** Renews the issuer node's certificate if it has expired or soon will. Call before the node starts. Blocks. */
-    public static void renewExpired(Config config, IssuerSettings settings) {
+    public static void renewIfExpiring(Config config, IssuerSettings settings) {
         Section banyan = Section.at(config, "banyan");
         IssuerDirectory directory = banyan.optionalPath("state-directory")
                 .map(IssuerDirectory::in)

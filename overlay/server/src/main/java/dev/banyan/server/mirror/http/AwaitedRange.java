@@ -34,7 +34,7 @@ final class AwaitedRange extends BlockInputStream {
     }
 
     private final InputStream shared;
-    private final LeadSource origin;
+    private final LeadSource leadSource;
     private final Duration interval;
     private final FutureTask<Integer> arrival;
     private byte[] lead = new byte[0];
@@ -42,10 +42,10 @@ final class AwaitedRange extends BlockInputStream {
     private boolean hasArrived;
 
     /** @param content the shared download, positioned at the start of the range; closing it must abort a blocked read */
-    AwaitedRange(InputStream content, LeadSource origin, Duration interval) {
+    AwaitedRange(InputStream content, LeadSource leadSource, Duration interval) {
         InputStream buffered = new BufferedInputStream(content);
         this.shared = buffered;
-        this.origin = origin;
+        this.leadSource = leadSource;
         this.interval = interval;
         this.arrival = new FutureTask<>(() -> MirroredResponse.peek(buffered, LEAD_BYTES));
         // Use a new thread, at most one per handler: in the node's pool, this long wait would starve other requests.
@@ -61,7 +61,7 @@ final class AwaitedRange extends BlockInputStream {
             return shared.read(into, offset, length);
         }
         if (returnedBytes == 0) {
-            lead = origin.request();
+            lead = leadSource.request();
         }
         if (returnedBytes == lead.length) {
             throw new IOException("the shared download has not reached the range");

@@ -15,16 +15,17 @@ import java.util.function.Supplier;
  * @param group downloads content through the group
  */
 public record HttpMirror(
-        MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, StoredResponses stored) {
+        MirrorSettings settings, Supplier<FetchRequests> group, FetchResources resources, StoredResponses stored) {
     /**
      * Makes the shared origin client trust the digests reported by the mirrored Hugging Face hubs, and use them as
      * cache keys. Files larger than the cache are excluded: they are fetched in segments, which need the HTTP validator
      * instead.
      */
     public HttpMirror {
-        origins.origin()
+        resources
+                .origin()
                 .trustHubDigests(content -> content.bytes()
-                                <= origins.settings().bytesMax()
+                                <= resources.settings().bytesMax()
                         && settings.http().values().stream()
                                 .anyMatch(hub -> content.request().toString().startsWith(hub.base() + "/")));
     }
@@ -34,11 +35,11 @@ public record HttpMirror(
         return new HttpMirrorHandler(
                 Objects.requireNonNull(settings.http().get(port)),
                 new MirrorLinks(settings.http(), port),
-                origins,
+                resources,
                 group,
                 stored,
-                new OriginWait(origins.clientPool()),
-                new HubHeadCache(origins.settings().reuseAuthorization(), System::nanoTime),
+                new OriginWait(resources.clientPool()),
+                new HubHeadCache(resources.settings().reuseAuthorization(), System::nanoTime),
                 new MirrorUsers(settings.users()));
     }
 }

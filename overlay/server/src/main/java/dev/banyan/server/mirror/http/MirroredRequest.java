@@ -107,7 +107,7 @@ final class MirroredRequest {
                 askOrigin("GET", FIRST_BYTE, this::onProbe);
             }
             if (!exchange.isCommitted()) {
-                askOrigin(exchange.method(), rangeOrGzipFields(), this::onResponse);
+                askOrigin(exchange.method(), rangeOrGzipFields(), this::onResponseToClientRequest);
             }
         } catch (OriginException e) {
             if (exchange.isCommitted() || !e.isOutage() || !serveOutageCopy()) {
@@ -202,8 +202,8 @@ final class MirroredRequest {
             return origin.send(request, method, extra);
         }
         OriginWait.Call head = () -> origin.headUntil(request, extra, HubRedirect::hasFileMetadata);
-        boolean isPlain = extra.keySet().equals(Set.of("Via"));
-        OriginResponse originResponse = isPlain
+        boolean mayUseHeadCache = extra.keySet().equals(Set.of("Via"));
+        OriginResponse originResponse = mayUseHeadCache
                 ? mirror.hubHeadCache().head(request, HubHeadCache.RequestKind.of(exchange), head)
                 : head.send();
         if (!HubRedirect.isRedirectToFile(originResponse) || HubRedirect.sufficesFor(exchange)) {
@@ -254,7 +254,7 @@ final class MirroredRequest {
         return isPinned || mirror.users().refusal(exchange, "cached files are").isEmpty() ? byDigest : plain;
     }
 
-    private void onResponse(OriginResponse originResponse) throws IOException {
+    private void onResponseToClientRequest(OriginResponse originResponse) throws IOException {
         if (exchange.isHead() && HubRedirect.isRedirectToFile(originResponse)) {
             outageCopy.ifPresent(copy -> copy.invalidateIfLinkChanged(originResponse));
             HubRedirect.send(originResponse, response);
@@ -273,9 +273,9 @@ final class MirroredRequest {
 
     private void relay(OriginResponse originResponse, InputStream body) throws IOException {
         exchange.responseHeaders().set("Content-Range", originResponse.headers("Content-Range"));
-        try (InputStream kept =
+        try (InputStream relayedBody =
                 outageCopy.isPresent() ? outageCopy.get().storeWhileRelaying(originResponse, body) : body) {
-            response.send(MirroredHeaders.ofResponse(originResponse), Relay.length(originResponse), kept);
+            response.send(MirroredHeaders.ofResponse(originResponse), Relay.length(originResponse), relayedBody);
         }
     }
 
@@ -358,7 +358,7 @@ final class MirroredRequest {
                 && demand.awaitWantsWholeFile(System.nanoTime());
     }
 
-    private byte[] fetchRangeStart(long from) throws IOException {
+    private byte[] requestLead(long from) throws IOException {
         ByteRange lead = new ByteRange(from, from + AwaitedRange.LEAD_BYTES);
         try (OriginResponse originResponse = origin.send(request, "GET", Map.of("Range", lead.rangeHeader()))) {
             if (originResponse.status() != Status.PARTIAL_CONTENT
@@ -396,7 +396,7 @@ final class MirroredRequest {
                         content,
                         0,
                         body -> isAheadOfDownload
-                                ? new AwaitedRange(body, () -> fetchRangeStart(from), AwaitedRange.BYTE_INTERVAL)
+                                ? new AwaitedRange(body, () -> requestLead(from), AwaitedRange.BYTE_INTERVAL)
                                 : body);
             }
         } catch (IOException | ExecutionException | OverlayException e) {

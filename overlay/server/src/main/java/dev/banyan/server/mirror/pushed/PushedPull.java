@@ -33,12 +33,12 @@ import java.util.Optional;
  * @param images the images of the requested repository, newest first
  * @param group supplies the content that the node has not stored; empty to serve only stored content, as on the remote port
  */
-public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<Group> group) {
+public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<GroupSource> group) {
     private static final Comparator<String> TAG_ORDER =
             String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
 
     /** The source of a repository's images that this member has not stored yet. */
-    public record Group(PendingImages images, String repository) {}
+    public record GroupSource(PendingImages images, String repository) {}
 
     /** Serves only stored content. */
     public PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images) {
@@ -101,7 +101,8 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                         && respondUnavailable("this node's copy of the image is being replaced");
     }
 
-    private boolean serveFromGroup(Group source, List<String> incompleteImages, String digest) throws IOException {
+    private boolean serveFromGroup(GroupSource source, List<String> incompleteImages, String digest)
+            throws IOException {
         try {
             PendingImages.Part part =
                     source.images().find(incompleteImages, digest).orElse(null);
@@ -222,7 +223,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
             position += count;
             if (position == range.to() && expectedDigest.isPresent()) {
                 source.transferTo(OutputStream.nullOutputStream());
-                if (!Sha256.text(digest.digest()).equals(expectedDigest.get())) {
+                if (!Sha256.formatDigest(digest.digest()).equals(expectedDigest.get())) {
                     return false;
                 }
             }

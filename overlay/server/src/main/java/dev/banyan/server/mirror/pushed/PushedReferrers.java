@@ -28,7 +28,7 @@ import java.util.TreeMap;
 
 /** Serves one request of the OCI referrers API: lists the pushed manifests, such as signatures, whose subject is the requested digest. */
 record PushedReferrers(
-        Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<PushedPull.Group> group) {
+        Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<PushedPull.GroupSource> group) {
     private static final String ARTIFACT_TYPE = "artifactType";
 
     /** Each page of the response is an OCI image index, and must stay below the size that clients accept for one. */

@@ -150,6 +150,6 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
                 exchange,
                 path,
                 pending.memberImages().servedImages(repository),
-                Optional.of(new PushedPull.Group(pending, repository)));
+                Optional.of(new PushedPull.GroupSource(pending, repository)));
     }
 }

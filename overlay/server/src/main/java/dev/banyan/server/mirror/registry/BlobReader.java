@@ -87,7 +87,7 @@ final class BlobReader implements Closeable {
             if (!isRegistryOpen) {
                 stream = openGroup(needsWhole);
             }
-            return updateDigest(buffer, readSource(buffer));
+            return updateAndCheckDigest(buffer, readSource(buffer));
         } catch (IOException e) {
             throw new GroupException(e);
         }
@@ -116,7 +116,7 @@ final class BlobReader implements Closeable {
      */
     int read(byte[] buffer) throws IOException {
         try {
-            return updateDigest(buffer, readResuming(buffer));
+            return updateAndCheckDigest(buffer, readResuming(buffer));
         } catch (IOException e) {
             LOG.warn("aborting the response for {} at byte {}: {}", path, position, e.getMessage());
             throw e;
@@ -155,10 +155,11 @@ final class BlobReader implements Closeable {
         return count;
     }
 
-    private int updateDigest(byte[] buffer, int count) throws IOException {
+    private int updateAndCheckDigest(byte[] buffer, int count) throws IOException {
         if (count > 0 && digest.isPresent()) {
             digest.get().update(buffer, 0, count);
-            if (position == range.to() && !Sha256.text(digest.get().digest()).equalsIgnoreCase(path.reference())) {
+            if (position == range.to()
+                    && !Sha256.formatDigest(digest.get().digest()).equalsIgnoreCase(path.reference())) {
                 throw new IOException("the content does not match its digest");
             }
         }

@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  * Fetches content through the group, but only after an access check: a GET of its first byte from the registry, with the client's
  * credentials. HEAD is not enough, because proxies and download policies may allow it to clients that must not read.
  */
-record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, PublicImages publicImages)
+record CheckedDownloads(Supplier<FetchRequests> group, FetchResources resources, PublicImages publicImages)
         implements GroupDownloads {
     private static final Pattern MANIFEST_PATH = Pattern.compile(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
 
@@ -120,12 +120,12 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
                         ? bundles.get().beginDownload(request.digest().get())
                         : Optional.empty();
         if (assignedDownload.isEmpty()) {
-            return checkAccess(origins.origin(), request);
+            return checkAccess(resources.origin(), request);
         }
         try (Bundles.PartDownload download = assignedDownload.get();
-                OriginResponse response = origins.origin().send(request, "GET", Map.of())) {
+                OriginResponse response = resources.origin().send(request, "GET", Map.of())) {
             if (response.status() == Status.OK) {
-                download.store(origins.origin().toContentAndBody(request, response));
+                download.store(resources.origin().toContentAndBody(request, response));
             }
             return response;
         }
@@ -143,7 +143,7 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
                                     throw new RefusedException(response);
                                 }
                                 // Distrust a length of 1: it may be that of the requested range, sent with status 200.
-                                return Optional.of(origins.origin().describe(request, response))
+                                return Optional.of(resources.origin().describe(request, response))
                                         .filter(found -> found.restriction().isEmpty()
                                                 && found.length().orElse(0) > 1)
                                         .map(found -> new OriginContent(request, found));
@@ -151,6 +151,6 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
                                 throw new CompletionException(e);
                             }
                         },
-                        origins.clientPool());
+                        resources.clientPool());
     }
 }

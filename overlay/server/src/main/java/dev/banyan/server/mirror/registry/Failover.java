@@ -66,8 +66,8 @@ final class Failover {
             if (exchange.isCommitted()) {
                 throw e;
             }
-            if (!e.isOutage() || !serveCached(String.valueOf(e.getMessage()), e.status())) {
-                fail(e);
+            if (!e.isOutage() || !serveDuringOutage(String.valueOf(e.getMessage()), e.status())) {
+                redirectOrFail(e);
             }
         }
     }
@@ -75,7 +75,7 @@ final class Failover {
     private void serveWhileResponsive() throws IOException {
         pull.limitWait(serveWithoutOrigin ? Optional.of(STALLED_AFTER) : Optional.empty());
         try {
-            serveFromRegistry();
+            serveFromGroupOrRegistry();
         } catch (Pull.StalledException e) {
             pull.registryClient().health().recordStall();
             serveWhileUnresponsive();
@@ -83,7 +83,7 @@ final class Failover {
     }
 
     private void serveWhileUnresponsive() throws IOException {
-        if (serveCached("the registry does not respond", 0)) {
+        if (serveDuringOutage("the registry does not respond", 0)) {
             return;
         }
         if (pull.registryClient().health().isDown() && canClientFallBack()) {
@@ -93,7 +93,7 @@ final class Failover {
             return;
         }
         pull.limitWait(Optional.empty());
-        serveFromRegistry();
+        serveFromGroupOrRegistry();
     }
 
     /** For blobs, only containerd tries another host. It is recognized by the registry name in its query string. */
@@ -101,7 +101,7 @@ final class Failover {
         return !(resource instanceof Blob) || RegistryQuery.namespace(exchange).isPresent();
     }
 
-    private void serveFromRegistry() throws IOException {
+    private void serveFromGroupOrRegistry() throws IOException {
         if (tryServeFromGroup()) {
             return;
         }
@@ -110,7 +110,7 @@ final class Failover {
             if (response.status() == Status.UNAUTHORIZED && !isFromRegistry) {
                 handleForeignChallenge(response.uri());
             } else if (!Status.isOutage(response.status())
-                    || !serveCached("the registry returned " + response.status(), response.status())) {
+                    || !serveDuringOutage("the registry returned " + response.status(), response.status())) {
                 exchange.responseHeaders().set("WWW-Authenticate", isFromRegistry ? challenges(response) : List.of());
                 resource.relay(response);
             }
@@ -175,7 +175,7 @@ final class Failover {
     private boolean honourRetryAfter(CheckedDownloads.RefusedException refusal) throws IOException {
         boolean asksToWait = Status.isOutage(refusal.status) && !refusal.retryAfter.isEmpty();
         String message = String.valueOf(refusal.getMessage());
-        if (asksToWait && !serveCached(message, refusal.status)) {
+        if (asksToWait && !serveDuringOutage(message, refusal.status)) {
             pull.registryClient().warn(message);
             exchange.responseHeaders().set("Retry-After", refusal.retryAfter);
             ErrorResponse.send(exchange, refusal.status, message);
@@ -206,7 +206,7 @@ final class Failover {
     }
 
     /** Serves from the cache during an outage, if allowed, and returns whether it did. {@code status} is the registry's; 0 if none. */
-    private boolean serveCached(String outage, int status) throws IOException {
+    private boolean serveDuringOutage(String outage, int status) throws IOException {
         // A rate limit does not justify a cached public image: the client may get the current tag from another host.
         boolean isAllowed = serveWithoutOrigin
                 || (pull.registryClient().publicImages().isEnabled() && status != Status.TOO_MANY_REQUESTS);
@@ -231,7 +231,7 @@ final class Failover {
         }
     }
 
-    private void fail(OriginException failure) throws IOException {
+    private void redirectOrFail(OriginException failure) throws IOException {
         String message = failure.getMessage() + advice(failure);
         if (unfollowedRedirect.isPresent()) {
             pull.registryClient().warn(message + "; redirecting the client there");

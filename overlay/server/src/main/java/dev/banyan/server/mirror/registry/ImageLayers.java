@@ -30,7 +30,7 @@ final class ImageLayers {
     /** With the size limit below, this bounds the downloads that are wasted if a client aborts. */
     private static final int READ_AHEAD_LAYERS = 32;
 
-    private static final long READ_AHEAD_LAYER_BYTES = 1 << 20;
+    private static final long READ_AHEAD_LAYER_BYTES_MAX = 1 << 20;
 
     /**
      * Without read-ahead, bundles start only after a client has requested this many adjacent layers, because it might
@@ -117,7 +117,7 @@ final class ImageLayers {
             blobOf(repository, layer).ifPresent(image::add);
         }
         image.config =
-                blobOf(repository, manifest.path("config")).filter(blob -> blob.bytes() <= READ_AHEAD_LAYER_BYTES);
+                blobOf(repository, manifest.path("config")).filter(blob -> blob.bytes() <= READ_AHEAD_LAYER_BYTES_MAX);
         if (!image.layers.isEmpty()) {
             images.addFirst(image);
         }
@@ -167,7 +167,7 @@ final class ImageLayers {
             image.config = Optional.empty();
             for (int index = current + 1; index < end; index++) {
                 Layer layer = image.layers.get(index);
-                if (!image.requested.get(index) && layer.bytes() <= READ_AHEAD_LAYER_BYTES) {
+                if (!image.requested.get(index) && layer.bytes() <= READ_AHEAD_LAYER_BYTES_MAX) {
                     toReadAhead.add(layer);
                 }
             }

@@ -36,7 +36,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         if (resolution.isPresent()) {
             return send(
                     resolution.get(),
-                    pull.fetchGranted(byDigest(resolution.get().digest()), response),
+                    pull.fetchCheckedManifest(byDigest(resolution.get().digest()), response),
                     false);
         }
         // Some registries state the digest only in response to HEAD.

@@ -62,7 +62,7 @@ final class PublicImages {
     private final Registry registry;
     private final long lifetimeMillis;
     private final boolean resolvesTags;
-    private final FetchResources origins;
+    private final FetchResources resources;
     private final StoredResponses stored;
     private final Function<String, CompletionStage<FetchedContent>> cache;
     private final Executor checker = new ThreadPoolExecutor(
@@ -95,13 +95,13 @@ final class PublicImages {
             Registry registry,
             Duration lifetime,
             boolean resolvesTags,
-            FetchResources origins,
+            FetchResources resources,
             StoredResponses stored,
             Function<String, CompletionStage<FetchedContent>> cache) {
         this.registry = registry;
         this.lifetimeMillis = lifetime.toMillis();
         this.resolvesTags = resolvesTags;
-        this.origins = origins;
+        this.resources = resources;
         this.stored = stored;
         this.cache = cache;
     }
@@ -227,7 +227,7 @@ final class PublicImages {
                 .orElse("");
         return digest.equals(digestHeader)
                 ? Optional.of(new Grant(digest.get(), type, ""))
-                : origins.origin().describe(request, response).length().stream()
+                : resources.origin().describe(request, response).length().stream()
                         .mapToObj(bytes -> new Grant(digest.get(), type, Long.toString(bytes)))
                         .findAny();
     }
@@ -237,7 +237,7 @@ final class PublicImages {
      * certificate after the handshake, and a connection can outlive the certificate's file.
      */
     private boolean mayNeedCertificate(ResponseHead response) {
-        return origins.hasClientCertificate(response.url())
+        return resources.hasClientCertificate(response.url())
                 || response.headerElements("Cache-Control").contains(TlsFiles.CLIENT_CERTIFICATE_DIRECTIVE);
     }
 
@@ -326,7 +326,7 @@ final class PublicImages {
             response = check(request, headers);
         }
         if (hasBearerChallenge(response) && OriginClient.isSameServer(registry.base(), response.uri())) {
-            Optional<String> token = RegistrySession.anonymousToken(origins, registry, response);
+            Optional<String> token = RegistrySession.anonymousToken(resources, registry, response);
             if (token.isPresent()) {
                 headers.put("Authorization", token.get());
                 return check(request, headers);
@@ -337,6 +337,6 @@ final class PublicImages {
 
     private OriginResponse check(OriginRequest request, Map<String, String> headers) throws OriginException {
         return CheckedDownloads.checkAccess(
-                origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
+                resources.origin(), new OriginRequest(request.url(), headers, request.digest()));
     }
 }

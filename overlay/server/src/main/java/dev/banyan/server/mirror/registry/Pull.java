@@ -95,8 +95,8 @@ final class Pull {
     }
 
     /** Gets a manifest through the group, after a successful {@link #checkAccess} of its digest or its tag. */
-    FetchedContent fetchGranted(RegistryPath path, OriginResponse checkResponse) throws IOException {
-        return awaitUnlessBypassed(registryClient.fetchGranted(uri(path), fetchOptions(path), checkResponse));
+    FetchedContent fetchCheckedManifest(RegistryPath path, OriginResponse checkResponse) throws IOException {
+        return awaitAndRejectBypass(registryClient.fetchCheckedManifest(uri(path), fetchOptions(path), checkResponse));
     }
 
     OriginResponse get(URI uri, ByteRange range) throws IOException {
@@ -118,7 +118,7 @@ final class Pull {
      * @throws GroupException if the group cannot deliver it, or the registry refuses it
      */
     FetchedContent fetch(RegistryPath path, boolean onlyCached) throws IOException {
-        return awaitUnlessBypassed(
+        return awaitAndRejectBypass(
                 registryClient.fetch(uri(path), onlyCached ? fetchOptions(path).withoutOrigin() : fetchOptions(path)));
     }
 
@@ -132,7 +132,7 @@ final class Pull {
                 registryClient.authorizations().find(authorizationKey(path), System.nanoTime());
         OptionalLong authorizedSize =
                 cachedAuthorization.isPresent() ? await(cachedAuthorization.get(), _ -> {}) : OptionalLong.empty();
-        FetchedContent content = awaitUnlessBypassed(
+        FetchedContent content = awaitAndRejectBypass(
                 authorizedSize.isPresent()
                         ? registryClient.fetchAuthorized(uri(path), fetchOptions(path), authorizedSize.getAsLong())
                         : fetchAndCacheAuthorization(path, () -> registryClient.fetch(uri(path), fetchOptions(path))));
@@ -185,7 +185,7 @@ final class Pull {
         return FetchOptions.defaults().withHeaders(forwardedHeaders()).withDigest(path.reference());
     }
 
-    private FetchedContent awaitUnlessBypassed(CompletableFuture<FetchedContent> request) throws IOException {
+    private FetchedContent awaitAndRejectBypass(CompletableFuture<FetchedContent> request) throws IOException {
         FetchedContent content = await(request, _ -> {});
         if (content.bypassReason().isPresent()) {
             // Content that bypasses the cache is always read from byte 0. The exception makes the caller relay the

@@ -129,7 +129,8 @@ final class RegistryClient {
     }
 
     /** Like {@link #fetch}, for a manifest whose digest or tag has just passed {@link #checkAccess}. */
-    CompletableFuture<FetchedContent> fetchGranted(URI uri, FetchOptions options, OriginResponse checkResponse) {
+    CompletableFuture<FetchedContent> fetchCheckedManifest(
+            URI uri, FetchOptions options, OriginResponse checkResponse) {
         OriginRequest request = OriginClient.request(uri, options);
         Representation manifest = resources.origin().describe(request, checkResponse);
         // The access check requests one byte, and may get it with status 200, so a length of 1 is unreliable.

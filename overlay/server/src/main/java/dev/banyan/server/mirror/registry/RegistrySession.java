@@ -63,13 +63,13 @@ final class RegistrySession {
      * Returns the {@code Authorization} header that a client without credentials gets for a challenge.
      * Empty if the node would present a client certificate to the token server, because that is a credential too.
      */
-    static Optional<String> anonymousToken(FetchResources origins, Registry registry, OriginResponse challengeResponse)
-            throws OriginException {
-        RegistrySession session = new RegistrySession(origins.origin(), registry, Map.of(), _ -> Optional.empty());
+    static Optional<String> anonymousToken(
+            FetchResources resources, Registry registry, OriginResponse challengeResponse) throws OriginException {
+        RegistrySession session = new RegistrySession(resources.origin(), registry, Map.of(), _ -> Optional.empty());
         boolean hasCertificate = Challenge.parse(challengeResponse.headers("WWW-Authenticate")).stream()
                 .filter(challenge -> challenge.scheme().equals("bearer"))
-                .anyMatch(challenge -> origins.hasClientCertificate(HttpUrl.of(session.tokenServer(challenge))));
-        return hasCertificate ? Optional.empty() : session.answerChallenge(challengeResponse);
+                .anyMatch(challenge -> resources.hasClientCertificate(HttpUrl.of(session.tokenServer(challenge))));
+        return hasCertificate ? Optional.empty() : session.obtainAuthorization(challengeResponse);
     }
 
     /** The headers of the last request, including its token. */
@@ -92,7 +92,7 @@ final class RegistrySession {
             // The target of a redirect must not choose where the password goes.
             throw new OverlayException(Challenge.redirectError(answer.uri()) + "; use the image's name there");
         }
-        Optional<String> authorization = answerChallenge(answer);
+        Optional<String> authorization = obtainAuthorization(answer);
         headers.put(AUTHORIZATION, authorization.orElseThrow(this::accessDenied));
         OriginResponse second = askWithRetries(uri, method);
         if (second.status() == Status.UNAUTHORIZED) {
@@ -153,7 +153,7 @@ final class RegistrySession {
         return loginHeader;
     }
 
-    private Optional<String> answerChallenge(OriginResponse challengeResponse) throws OriginException {
+    private Optional<String> obtainAuthorization(OriginResponse challengeResponse) throws OriginException {
         List<Challenge> challenges = Challenge.parse(challengeResponse.headers("WWW-Authenticate"));
         for (Challenge challenge : challenges) {
             if (challenge.scheme().equals("bearer") && challenge.parameters().containsKey("realm")) {

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
  *
  * @param isEnabled whether {@code serve-without-origin} is on
  * @param cache looks up a key in the caches of this node and the other members
- * @param origins provides this node's cache, for writing
+ * @param resources provides this node's cache, for writing
  */
-record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>> cache, FetchResources origins) {
+record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>> cache, FetchResources resources) {
     private static final Logger LOG = LoggerFactory.getLogger(Tags.class);
 
     private static final int BYTES_MAX = 4096;
@@ -42,7 +42,7 @@ record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>>
 
     /** If enabled, stores the latest resolution of a tag. Also called for a digest, to keep its media type. */
     void remember(Registry registry, RegistryPath tag, Resolution resolution) {
-        Optional<ContentCache> localCache = origins.contentCache();
+        Optional<ContentCache> localCache = resources.contentCache();
         if (!isEnabled || localCache.isEmpty()) {
             return;
         }

@@ -184,12 +184,12 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
             // Omit 'server' for a local registry: only then does containerd skip verification or TLS for it.
             boolean isLocal = registry.usesTls() && Loopback.isLoopbackAuthority(registry.name());
             return (isLocal ? "" : "server = " + Toml.quoted(registry.base()) + "\n")
-                    + certificates(tls().mergedWith(tlsWithNodeCas), "") + "\n";
+                    + certificateLines(tls().mergedWith(tlsWithNodeCas), "") + "\n";
         }
         // The registry itself remains the last resort, and the destination of pushes.
-        return certificates(tls(), "") + HostsFile.tableHeader(registry.base()) + "\n"
+        return certificateLines(tls(), "") + HostsFile.tableHeader(registry.base()) + "\n"
                 + (registry.hasApiPath() ? "  override_path = true\n" : "")
-                + "  capabilities = [\"pull\", \"resolve\"]\n" + certificates(tlsWithNodeCas, "  ");
+                + "  capabilities = [\"pull\", \"resolve\"]\n" + certificateLines(tlsWithNodeCas, "  ");
     }
 
     /**
@@ -217,12 +217,12 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         }
         return HostsFile.tableHeader(mirrorUrl()) + mark + "\n"
                 + "  capabilities = " + Toml.array(resolves ? List.of("pull", "resolve") : List.of("pull")) + "\n"
-                + certificates(new TlsFiles(authorities, isGenerated() ? tls().clients() : List.of()), "  ")
+                + certificateLines(new TlsFiles(authorities, isGenerated() ? tls().clients() : List.of()), "  ")
                 + (headers.isEmpty() ? "" : "  header = " + Toml.formatValue(headers) + "\n")
                 + "  dial_timeout = \"1s\"";
     }
 
-    private static String certificates(TlsFiles files, String indent) {
+    private static String certificateLines(TlsFiles files, String indent) {
         String pairs = files.clients().stream()
                 .map(client -> Toml.array(List.of(client.certificate(), client.key())))
                 .collect(Collectors.joining(", "));

@@ -23,7 +23,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
     private static final String STAGING = ".banyan-staging";
 
     /** The name of an empty file that marks the root, or one of its parents, as created by Banyan. */
-    private static final String CREATED_MARKER = ".banyan-created";
+    private static final String CREATED_MARKER_FILE = ".banyan-created";
 
     /**
      * Writes a folder's files, and returns whether anything changed.
@@ -115,7 +115,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
     /** Removes the root and then each of its parents, provided that Banyan has created it and it is empty. */
     void removeRoot() throws IOException {
         for (Path path = root;
-                path != null && atomicFile(path.resolve(CREATED_MARKER)).delete();
+                path != null && atomicFile(path.resolve(CREATED_MARKER_FILE)).delete();
                 path = path.getParent()) {
             if (list(path).isEmpty()) {
                 atomicFile(path).delete();
@@ -127,7 +127,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         atomicFile(root)
                 .withSetup(created -> {
                     Permissions.makeReadableByAll(created);
-                    atomicFile(created.resolve(CREATED_MARKER)).write("");
+                    atomicFile(created.resolve(CREATED_MARKER_FILE)).write("");
                 })
                 .createDirectories();
     }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param entries the effective entries of all files, by prefix
  */
 record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entry> entries) {
-    private static final String FILE = "50-mirror.conf";
+    private static final String DEFAULT_FILE_NAME = "50-mirror.conf";
     private static final String LOCATION = "location";
     private static final String PREFIX = "prefix";
     private static final String MIRROR = "mirror";
@@ -139,7 +139,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
 
     /** Returns the path for a new drop-in file, whose name sorts after the files of the replaced entries. */
     Path fileAfter(List<Entry> replaced) {
-        Path defaultFile = directory.resolve(FILE);
+        Path defaultFile = directory.resolve(DEFAULT_FILE_NAME);
         boolean isUsable = !files.contains(defaultFile)
                 && replaced.stream().allMatch(entry -> entry.file().compareTo(defaultFile) < 0);
         // NAME_mirror.conf sorts after NAME.conf, because an underscore sorts after a dot.

@@ -22,12 +22,12 @@ class ConsoleSessionsTest {
 
         NewSession opened = sessions.open(code).orElseThrow();
 
-        assertThat(sessions.scope(opened.proof())).contains(Scope.READING);
+        assertThat(sessions.scope(opened.credentials())).contains(Scope.READING);
         assertThat(sessions.open(code)).as("the second time").isEmpty();
         assertThat(sessions.scope(new Credentials(code, code)))
                 .as("a code is no cookie")
                 .isEmpty();
-        assertThat(sessions.open(opened.proof().cookie()))
+        assertThat(sessions.open(opened.credentials().cookie()))
                 .as("a cookie is no code")
                 .isEmpty();
     }
@@ -42,7 +42,7 @@ class ConsoleSessionsTest {
 
     @Test
     void aSessionEndsAfterItsTimeHoweverMuchItIsUsed() {
-        Credentials proof = open(Scope.ALL).proof();
+        Credentials proof = open(Scope.ALL).credentials();
         nanos.addAndGet(ConsoleSessions.SESSION_LIFETIME.toNanos() - 1);
         assertThat(sessions.scope(proof)).contains(Scope.ALL);
         nanos.incrementAndGet();
@@ -58,8 +58,8 @@ class ConsoleSessionsTest {
         }
         assertThat(sessions.open(firstCode)).isEmpty();
 
-        Credentials first = open(Scope.ALL).proof();
-        Credentials second = open(Scope.ALL).proof();
+        Credentials first = open(Scope.ALL).credentials();
+        Credentials second = open(Scope.ALL).credentials();
         for (int i = 1; i < ConsoleSessions.SESSIONS_MAX; i++) {
             open(Scope.ALL);
         }
@@ -69,7 +69,7 @@ class ConsoleSessionsTest {
 
     @Test
     void aSessionThatWasEndedIsOver() {
-        Credentials proof = open(Scope.ALL).proof();
+        Credentials proof = open(Scope.ALL).credentials();
         sessions.end(proof);
 
         assertThat(sessions.scope(proof)).isEmpty();

@@ -464,14 +464,14 @@ class RemoteCommandsTest {
                 SendOptions.defaults().allowing(SendOptions.Allow.EMPTY));
 
         String first = connection
-                .readDeferred(connection.post("/v1/send", send, "key"), SendReport.class)
+                .readDeferred(connection.postWithKey("/v1/send", send, "key"), SendReport.class)
                 .id();
 
         assertThat(connection
-                        .readDeferred(connection.post("/v1/send", send, "key"), SendReport.class)
+                        .readDeferred(connection.postWithKey("/v1/send", send, "key"), SendReport.class)
                         .id())
                 .isEqualTo(first);
-        assertThat(connection.post("/v1/send", send, "other key").body()).contains("unknown-upload");
+        assertThat(connection.postWithKey("/v1/send", send, "other key").body()).contains("unknown-upload");
     }
 
     @Test

@@ -67,7 +67,8 @@ public record Bundle(String scope, List<Part> parts) {
                 return Optional.empty();
             }
             parts.add(new Part(
-                    Sha256.text(Base64.getUrlDecoder().decode(part.group(1))), Integer.parseInt(part.group(2))));
+                    Sha256.formatDigest(Base64.getUrlDecoder().decode(part.group(1))),
+                    Integer.parseInt(part.group(2))));
         }
         return parts.isEmpty() ? Optional.empty() : Optional.of(new Bundle(words[0], parts));
     }

@@ -30,7 +30,7 @@ final class CacheLookup {
     /**
      * The time after which a lookup returns a result without a holder, if the caller of {@link #begin} expects no
      * holder. It is long enough for the members of one site to respond. Bundles, and content that members may hold
-     * outside their caches ({@code authorized} claims), use {@link #BUNDLE_TIMEOUT} instead.
+     * outside their caches ({@code authorized} claims), use {@link #THOROUGH_SEARCH_TIMEOUT} instead.
      */
     private static final Duration NEW_CONTENT_TIMEOUT = Duration.ofMillis(100);
     /**
@@ -43,7 +43,7 @@ final class CacheLookup {
      * Replaces {@link #NEW_CONTENT_TIMEOUT} for an authorized claim, and applies to every bundle. Downloading a bundle
      * is permitted only if every member has responded that it has none of the parts.
      */
-    private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration THOROUGH_SEARCH_TIMEOUT = Duration.ofSeconds(1);
 
     /** The factor by which the timeouts for responses grow while this node is short of CPU time. */
     private static final int CPU_STARVED_FACTOR = 3;
@@ -129,7 +129,7 @@ final class CacheLookup {
         lookup.earlyResultDueNanos = expectsHolder ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
         // An authorized claim may be served from a member's containerd store, which the root cannot see; wait longer.
         if (Bundle.isBundleKey(key) || (!expectsHolder && claim.authorized().isPresent())) {
-            lookup.earlyResultDueNanos = nowNanos + BUNDLE_TIMEOUT.toNanos();
+            lookup.earlyResultDueNanos = nowNanos + THOROUGH_SEARCH_TIMEOUT.toNanos();
         }
         startSearch(new TransferMessage.ContentSought(key, lookup.number, claim.authorized()), lookup, nowNanos);
     }

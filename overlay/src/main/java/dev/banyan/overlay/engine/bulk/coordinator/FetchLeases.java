@@ -268,7 +268,7 @@ final class FetchLeases {
 
     void update(long nowNanos) {
         authority.update(nowNanos);
-        cacheLookup.update(nowNanos).forEach(result -> lookupEnded(result, nowNanos));
+        cacheLookup.update(nowNanos).forEach(result -> onLookupResult(result, nowNanos));
         demands.forEach((key, demand) -> update(key, demand, nowNanos));
         claims.values().removeIf(claim -> isStale(claim, nowNanos));
         if (nowNanos - lastExpiryCheckNanos >= REPEAT_INTERVAL.toNanos()) {
@@ -506,7 +506,7 @@ final class FetchLeases {
         return Math.max(claim.stalledGrant(), highestEpoch(claim.key())) + 1;
     }
 
-    private void lookupEnded(CacheLookup.Result result, long nowNanos) {
+    private void onLookupResult(CacheLookup.Result result, long nowNanos) {
         if (neighbourhood.hasParent()) {
             return;
         }

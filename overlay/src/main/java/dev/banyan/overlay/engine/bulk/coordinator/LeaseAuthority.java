@@ -27,7 +27,7 @@ final class LeaseAuthority {
 
     private final Neighbourhood neighbourhood;
     private final MemberTracker roster;
-    private final long timeoutNanos;
+    private final long splitWaitNanos;
 
     private long parentlessSinceNanos = TreeProtocol.NEVER;
     /**
@@ -40,7 +40,7 @@ final class LeaseAuthority {
     LeaseAuthority(Neighbourhood neighbourhood, MemberTracker roster, Duration timeout) {
         this.neighbourhood = neighbourhood;
         this.roster = roster;
-        this.timeoutNanos = timeout.toNanos();
+        this.splitWaitNanos = timeout.toNanos();
     }
 
     /** Records whether this node has a parent and is short of CPU time. Call it after every input of the coordinator. */
@@ -48,7 +48,7 @@ final class LeaseAuthority {
         parentlessSinceNanos =
                 neighbourhood.hasParent() ? TreeProtocol.NEVER : Math.min(parentlessSinceNanos, nowNanos);
         if (neighbourhood.isCpuStarved) {
-            extendedUntilNanos = nowNanos + CPU_STARVED_FACTOR * timeoutNanos;
+            extendedUntilNanos = nowNanos + CPU_STARVED_FACTOR * splitWaitNanos;
         }
     }
 
@@ -63,7 +63,7 @@ final class LeaseAuthority {
         if (nowNanos - PARENTLESS_TIME_MIN.toNanos() < parentlessSinceNanos) {
             return false;
         }
-        long waitNanos = nowNanos < extendedUntilNanos ? CPU_STARVED_FACTOR * timeoutNanos : timeoutNanos;
+        long waitNanos = nowNanos < extendedUntilNanos ? CPU_STARVED_FACTOR * splitWaitNanos : splitWaitNanos;
         if (nowNanos - parentlessSinceNanos < waitNanos && !roster.hasMajorityAttached()) {
             return false;
         }

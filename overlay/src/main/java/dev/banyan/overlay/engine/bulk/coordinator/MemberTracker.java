@@ -137,7 +137,7 @@ final class MemberTracker {
     }
 
     /** On the root, adds the members that have joined a download to the transfer's results and its next plan. */
-    void joined(TransferRecord transfer, List<NodeId> recipients) {
+    void recipientsJoined(TransferRecord transfer, List<NodeId> recipients) {
         NavigableMap<NodeId, RosterMember> roster = members;
         if (roster != null) {
             work.enqueueForEach(recipients, member -> {

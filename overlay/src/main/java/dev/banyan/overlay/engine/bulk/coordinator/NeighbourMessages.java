@@ -102,9 +102,9 @@ final class NeighbourMessages {
             transfers.forgetEnd(id);
             boolean sparesEarlier = message.sparesEarlier().orElse(false);
             lifecycle.endSuperseded(message.header(), sparesEarlier);
-            Optional<String> fault = findFault(message);
-            if (fault.isPresent()) {
-                lifecycle.refuse(id, "announced by " + from + fault.get());
+            Optional<String> refusalReason = findRefusalReason(message);
+            if (refusalReason.isPresent()) {
+                lifecycle.refuse(id, "announced by " + from + refusalReason.get());
                 return;
             }
             TransferRecord transfer = transfers.get(id);
@@ -134,7 +134,7 @@ final class NeighbourMessages {
         /**
          * Returns why an announcement is invalid or over quota, as text to append to "announced by NODE"; else empty.
          */
-        private Optional<String> findFault(TransferMessage.Announce message) {
+        private Optional<String> findRefusalReason(TransferMessage.Announce message) {
             TransferHeader header = message.header();
             Optional<InlineContent> content = message.content();
             if (content.isPresent() && content.get().length() != header.fileBytes()) {

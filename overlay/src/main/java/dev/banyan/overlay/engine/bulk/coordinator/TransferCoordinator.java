@@ -225,17 +225,17 @@ public final class TransferCoordinator {
      * Records the rates at which this node has received and sent a transfer, unless this node is {@linkplain
      * #setStarved short of CPU time}. In either case, a slow download may offer its lease to a recipient.
      *
-     * @param busy whether the transfer had to wait for a CPU during the measurement. If so, the rates count only as a
+     * @param wasCpuBound whether the transfer had to wait for a CPU during the measurement. If so, the rates count only as a
      *     lower bound of the network's rates.
      */
-    public List<CoordinatorEffect> ratesMeasured(long nowNanos, TransferId id, AccessRate rate, boolean busy) {
+    public List<CoordinatorEffect> ratesMeasured(long nowNanos, TransferId id, AccessRate rate, boolean wasCpuBound) {
         TransferRecord transfer = transfers.get(id);
         // The rates of a node that is short of CPU time reflect its CPU, and would cause needless replanning.
         if (transfer != null && !neighbourhood.isCpuStarved) {
-            accessReports.recordWindow(transfer, rate, busy, nowNanos);
+            accessReports.recordWindow(transfer, rate, wasCpuBound, nowNanos);
         }
         if (transfer != null && slots.limitBitsPerSecond() == 0) {
-            boolean isReliable = !busy && !neighbourhood.isCpuStarved;
+            boolean isReliable = !wasCpuBound && !neighbourhood.isCpuStarved;
             handovers
                     .recordWindow(transfer, rate, isReliable, nowNanos)
                     .ifPresent(offer -> leases.onLeaseOffered(offer, true, nowNanos));

@@ -321,7 +321,7 @@ final class TransferLifecycle {
                         transfer.joinedMembers.size() < settings.membersMax() && transfer.joinedMembers.add(recipient))
                 .toList();
         if (!added.isEmpty()) {
-            memberTracker.joined(transfer, added);
+            memberTracker.recipientsJoined(transfer, added);
             neighbourhood.sendToParent(new TransferMessage.RecipientsJoined(transfer.header.id(), added));
         }
     }

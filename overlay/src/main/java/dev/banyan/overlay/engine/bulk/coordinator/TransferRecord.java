@@ -36,7 +36,7 @@ final class TransferRecord {
     boolean takesPart;
 
     /** Whether this node has evicted the download from its cache. If so, no later plan can make this node a relay. */
-    boolean isEvicted;
+    boolean isEvictedFromCache;
 
     final ResultReports results;
     private final Neighbourhood neighbourhood;
@@ -74,7 +74,7 @@ final class TransferRecord {
      * Peers that have sent corrupt data or violated the protocol. They are not used as planned upstreams or pull peers.
      * If such a peer is also a tree neighbour, it is asked for chunks only as a last resort.
      */
-    final TreeSet<NodeId> avoidedUpstreams = new TreeSet<>();
+    final TreeSet<NodeId> bannedUpstreams = new TreeSet<>();
     /** The dial state of each peer that this node dials, whether tree neighbour or planned peer. */
     private final TreeMap<NodeId, Redial> redials = new TreeMap<>();
 
@@ -248,7 +248,7 @@ final class TransferRecord {
     /** Stops taking part, because this node has evicted the download from its cache. It still forwards messages. */
     void stopAfterEviction() {
         takesPart = false;
-        isEvicted = true;
+        isEvictedFromCache = true;
         results.stopReporting();
         plannedPeers.clear();
         redials.clear();

@@ -35,7 +35,7 @@ final class Upstreams {
         transfer.unreachablePlannedPeers.removeIf(lost -> routing.peer(lost).isEmpty());
         transfer.reachedPeers.removeIf(reached -> routing.peer(reached).isEmpty());
         transfer.failedDials.keySet().removeIf(failed -> routing.peer(failed).isEmpty());
-        if (!transfer.takesPart && !transfer.isEvicted) {
+        if (!transfer.takesPart && !transfer.isEvictedFromCache) {
             if (selected && transfer.header.recipients().isSelection()) {
                 lifecycle.joinAsSelectedRecipient(transfer);
             } else if (routing.seated()) {
@@ -100,7 +100,7 @@ final class Upstreams {
      * node's transfer fails.
      */
     void banUpstream(TransferRecord transfer, NodeId peer, long nowNanos) {
-        if (!peer.equals(transfer.header.source()) && transfer.avoidedUpstreams.add(peer)) {
+        if (!peer.equals(transfer.header.source()) && transfer.bannedUpstreams.add(peer)) {
             refreshPeers(transfer, nowNanos);
         }
     }
@@ -168,7 +168,7 @@ final class Upstreams {
             return;
         }
         if (!transfer.isSource) {
-            chooseParents(transfer, routing, nowNanos);
+            chooseUpstreamsAndPullPeers(transfer, routing, nowNanos);
         } else if (!neighbourhood.self.isDialable()) {
             routing.childrenToDialAsSource(transfer.unreachablePlannedPeers)
                     .forEach(child -> addPlannedPeer(transfer, routing, child));
@@ -181,9 +181,9 @@ final class Upstreams {
         }
     }
 
-    private void chooseParents(TransferRecord transfer, Routing routing, long nowNanos) {
+    private void chooseUpstreamsAndPullPeers(TransferRecord transfer, Routing routing, long nowNanos) {
         TreeSet<NodeId> excluded = new TreeSet<>(transfer.unreachablePlannedPeers);
-        excluded.addAll(transfer.avoidedUpstreams);
+        excluded.addAll(transfer.bannedUpstreams);
         transfer.upstreams = routing.upstreams(excluded);
         TreeSet<NodeId> parents = new TreeSet<>();
         if (routing.seated()) {
@@ -195,7 +195,7 @@ final class Upstreams {
             // this node's stripe.
             boolean dials = routing.isChild(parent)
                     ? neighbourhood.self.compareTo(parent) < 0
-                    : !transfer.avoidedUpstreams.contains(parent);
+                    : !transfer.bannedUpstreams.contains(parent);
             if (dials && !routing.isDialledBy(parent)) {
                 addPlannedPeer(transfer, routing, parent);
             }
@@ -208,7 +208,7 @@ final class Upstreams {
                 transfer.isPulling ? routing.pullPeers(transfer.header) : Optional.of(List.of());
         transfer.pullPeers = pullPeers.orElse(transfer.pullPeers);
         for (Routing.Peer peer : transfer.pullPeers) {
-            if (!transfer.avoidedUpstreams.contains(peer.node())
+            if (!transfer.bannedUpstreams.contains(peer.node())
                     && !peer.node().name().equals(neighbourhood.self.name())) {
                 transfer.plannedPeers.put(peer.node(), peer.dataAddress());
             }

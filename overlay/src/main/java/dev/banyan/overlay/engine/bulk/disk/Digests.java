@@ -71,7 +71,7 @@ public final class Digests {
      * @throws StoreException if the digests differ
      */
     public static void requireMatchesKey(String key, MessageDigest contentDigest) throws StoreException {
-        String found = Sha256.text(contentDigest.digest());
+        String found = Sha256.formatDigest(contentDigest.digest());
         if (!found.equalsIgnoreCase(key)) {
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED, "the content has the digest " + found + ", not " + key);

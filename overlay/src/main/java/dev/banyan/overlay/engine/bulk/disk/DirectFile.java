@@ -188,7 +188,7 @@ public final class DirectFile implements Closeable {
 
     public void readFully(long position, int length, ByteBuf into) throws IOException {
         int done = read(position, length, into);
-        PositionalIo.read(buffered, position + done, length - done, into);
+        PositionalIo.readFully(buffered, position + done, length - done, into);
     }
 
     /** Stops using direct I/O. If the cause is a full or failing disk, the buffered call or the sync reports it. */

@@ -32,7 +32,7 @@ public final class ExistingFile {
     private final SourceContent file;
     private final int chunkCount;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
-    private final BitSet verified = new BitSet();
+    private final BitSet verifiedAndUncopied = new BitSet();
     /** Whether {@link #setIncomingLength} has reported a length that differs from this file's. */
     private volatile boolean hasOtherLength;
 
@@ -102,7 +102,7 @@ public final class ExistingFile {
     public boolean read(int index, long position, int length, ByteBuf into) throws StoreException {
         lock.readLock().lock();
         try {
-            if (verified.get(index)) {
+            if (verifiedAndUncopied.get(index)) {
                 file.read(position, length, into);
                 return true;
             }
@@ -113,19 +113,19 @@ public final class ExistingFile {
     }
 
     public void markVerified(int index) {
-        changeVerified(() -> verified.set(index));
+        changeVerified(() -> verifiedAndUncopied.set(index));
     }
 
     /** Records that a verified chunk has been copied into the new file. */
     public void markCopied(int index) {
-        changeVerified(() -> verified.clear(index));
+        changeVerified(() -> verifiedAndUncopied.clear(index));
     }
 
     /** Returns whether the file equals these bytes, and if so marks all its chunks as verified. */
     public boolean verifyEquals(byte[] content) throws StoreException {
         boolean same = Arrays.equals(file.readAll(), content);
         if (same) {
-            changeVerified(() -> verified.set(0, chunkCount));
+            changeVerified(() -> verifiedAndUncopied.set(0, chunkCount));
         }
         return same;
     }
@@ -147,7 +147,7 @@ public final class ExistingFile {
     private int firstVerified() {
         lock.readLock().lock();
         try {
-            return verified.nextSetBit(0);
+            return verifiedAndUncopied.nextSetBit(0);
         } finally {
             lock.readLock().unlock();
         }
@@ -157,7 +157,7 @@ public final class ExistingFile {
     public boolean isIdentical() {
         lock.readLock().lock();
         try {
-            return !hasOtherLength && verified.cardinality() == chunkCount;
+            return !hasOtherLength && verifiedAndUncopied.cardinality() == chunkCount;
         } finally {
             lock.readLock().unlock();
         }
@@ -181,7 +181,7 @@ public final class ExistingFile {
     void close() throws StoreException {
         lock.writeLock().lock();
         try {
-            verified.clear();
+            verifiedAndUncopied.clear();
             file.close();
         } finally {
             lock.writeLock().unlock();

@@ -165,13 +165,14 @@ public final class IncomingFile implements ChunkFile {
      *
      * @param directory the directory of the target; must exist
      * @param name the sender's name for the file; refused unless it is a plain file name without a path
-     * @param transfer identifies the transfer in the name of the temporary file
+     * @param transferToken identifies the transfer in the name of the temporary file
      * @param sizeBytes size of the whole file; 0 or more
      * @throws StoreException if a check fails or the file cannot be created; no file is left behind
      */
-    public static IncomingFile open(Path directory, String name, String transfer, long sizeBytes, FileOpener opener)
+    public static IncomingFile open(
+            Path directory, String name, String transferToken, long sizeBytes, FileOpener opener)
             throws StoreException {
-        return open(directory, name, transfer, sizeBytes, sizeBytes, opener, DiskBudget.withoutLimits());
+        return open(directory, name, transferToken, sizeBytes, sizeBytes, opener, DiskBudget.withoutLimits());
     }
 
     /**
@@ -183,7 +184,7 @@ public final class IncomingFile implements ChunkFile {
     public static IncomingFile open(
             Path directory,
             String name,
-            String transfer,
+            String transferToken,
             long sizeBytes,
             long reserveBytes,
             FileOpener opener,
@@ -193,7 +194,7 @@ public final class IncomingFile implements ChunkFile {
             throw new IllegalArgumentException("the size of " + name + " must not be negative: " + sizeBytes);
         }
         Path target = checkedTarget(directory, name);
-        Path temporary = SafeName.temporaryPath(directory, name, transfer, SafeName.PART_SUFFIX);
+        Path temporary = SafeName.temporaryPath(directory, name, transferToken, SafeName.PART_SUFFIX);
         LockedFile lockedFile = LockedFile.open(temporary, opener)
                 .orElseThrow(() -> inUse("another node is receiving this transfer into " + temporary));
         SpaceClaim diskClaim = budget.claim(temporary, name);

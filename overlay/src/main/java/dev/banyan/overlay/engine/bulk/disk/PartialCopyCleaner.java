@@ -111,7 +111,7 @@ public final class PartialCopyCleaner {
                 file -> sameName.matcher(String.valueOf(file.getFileName())).matches())) {
             for (Path part : parts) {
                 if (!thisVersionParts.contains(part)) {
-                    removeUnlocked(part, part.resolveSibling(stem(part) + SafeName.STATE_SUFFIX), lastWrite(part));
+                    removeIfUnlocked(part, part.resolveSibling(stem(part) + SafeName.STATE_SUFFIX), lastWrite(part));
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
@@ -144,7 +144,7 @@ public final class PartialCopyCleaner {
                         written,
                         LockedFile.isOpen(part)
                                 ? Optional.empty()
-                                : Optional.of(() -> removeUnlocked(part, state, written))));
+                                : Optional.of(() -> removeIfUnlocked(part, state, written))));
             }
         }
         return items;
@@ -171,7 +171,7 @@ public final class PartialCopyCleaner {
                 return;
             }
             if (hasPart) {
-                removeUnlocked(part, state, newest);
+                removeIfUnlocked(part, state, newest);
             } else {
                 removeLogged(state, newest);
             }
@@ -199,7 +199,7 @@ public final class PartialCopyCleaner {
     }
 
     /** Deletes a partial copy unless it is in use. Holds its lock meanwhile, so that no transfer resumes it. */
-    private static boolean removeUnlocked(Path part, Path state, Instant lastWrite) throws IOException {
+    private static boolean removeIfUnlocked(Path part, Path state, Instant lastWrite) throws IOException {
         Optional<LockedFile> locked = LockedFile.open(part, FileOpener.SYSTEM);
         if (locked.isEmpty()) {
             LOG.debug("{} is in use", part);

@@ -25,7 +25,7 @@ public final class PositionalIo {
      *
      * @throws EOFException if the file ends within the range
      */
-    public static void read(FileChannel channel, long position, int length, ByteBuf into) throws IOException {
+    public static void readFully(FileChannel channel, long position, int length, ByteBuf into) throws IOException {
         int done = readUpToEnd(channel, position, length, into);
         if (done < length) {
             throw new EOFException("unexpected end of file at offset " + (position + done) + "; " + (length - done)

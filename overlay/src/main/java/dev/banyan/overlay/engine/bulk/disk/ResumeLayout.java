@@ -32,10 +32,10 @@ sealed interface ResumeLayout {
     long initialBytes();
 
     /** Returns the layout of an existing resume file with this chunk size and length; empty if it cannot be resumed. */
-    Optional<ResumeLayout> ofExistingFile(int chunkBytes, long fileBytes);
+    Optional<ResumeLayout> ofExistingFile(int chunkBytes, long resumeFileBytes);
 
     /** Reads the claims, one byte for each chunk, from a resume file of this length. */
-    byte[] readClaims(Reader file, long fileBytes) throws IOException;
+    byte[] readClaims(Reader file, long resumeFileBytes) throws IOException;
 
     /** The layout for content of known length: all claims, followed by all pages. */
     record Fixed(TransferHeader header) implements ResumeLayout {
@@ -66,17 +66,17 @@ sealed interface ResumeLayout {
         }
 
         @Override
-        public Optional<ResumeLayout> ofExistingFile(int chunkBytes, long fileBytes) {
+        public Optional<ResumeLayout> ofExistingFile(int chunkBytes, long resumeFileBytes) {
             try {
                 ResumeLayout layout = new Fixed(header.withChunkBytes(chunkBytes));
-                return layout.initialBytes() == fileBytes ? Optional.of(layout) : Optional.empty();
+                return layout.initialBytes() == resumeFileBytes ? Optional.of(layout) : Optional.empty();
             } catch (IllegalArgumentException invalidChunkSize) {
                 return Optional.empty();
             }
         }
 
         @Override
-        public byte[] readClaims(Reader file, long fileBytes) throws IOException {
+        public byte[] readClaims(Reader file, long resumeFileBytes) throws IOException {
             return file.read(claimOffset(0), header.chunkCount());
         }
     }
@@ -114,13 +114,14 @@ sealed interface ResumeLayout {
          * claims that were written for another chunk size.
          */
         @Override
-        public Optional<ResumeLayout> ofExistingFile(int chunkBytes, long fileBytes) {
+        public Optional<ResumeLayout> ofExistingFile(int chunkBytes, long resumeFileBytes) {
             return chunkBytes == header.chunkBytes() ? Optional.of(this) : Optional.empty();
         }
 
         @Override
-        public byte[] readClaims(Reader file, long fileBytes) throws IOException {
-            byte[] claims = new byte[(int) Math.min(header.chunkCount(), (fileBytes - IDENTITY_BYTES) / SLOT_BYTES)];
+        public byte[] readClaims(Reader file, long resumeFileBytes) throws IOException {
+            byte[] claims =
+                    new byte[(int) Math.min(header.chunkCount(), (resumeFileBytes - IDENTITY_BYTES) / SLOT_BYTES)];
             for (int chunk = 0; chunk < claims.length; chunk++) {
                 claims[chunk] = file.read(claimOffset(chunk), 1)[0];
             }

@@ -34,23 +34,23 @@ public final class SafeName {
      */
     static Path resolve(Path directory, String name) throws StoreException {
         if (name.isEmpty()) {
-            throw refused(name, "it is empty");
+            throw refusedException(name, "it is empty");
         }
         if (name.equals(".") || name.equals("..")) {
-            throw refused(name, "it names a directory");
+            throw refusedException(name, "it names a directory");
         }
         for (int at = 0; at < name.length(); at++) {
             char c = name.charAt(at);
             if (c == '/' || c == '\\') {
-                throw refused(name, "it contains a path separator");
+                throw refusedException(name, "it contains a path separator");
             }
             if (Character.isISOControl(c)) {
-                throw refused(name, "it contains the control character U+" + String.format("%04X", (int) c));
+                throw refusedException(name, "it contains the control character U+" + String.format("%04X", (int) c));
             }
         }
         int bytes = utf8Bytes(name);
         if (bytes > NAME_BYTES_MAX) {
-            throw refused(
+            throw refusedException(
                     name.substring(0, 40) + "...", "it has " + bytes + " bytes, the maximum is " + NAME_BYTES_MAX);
         }
         Optional<String> refusal = refusal(NameRules.current(), name);
@@ -71,11 +71,11 @@ public final class SafeName {
      *
      * @param suffix {@link #PART_SUFFIX}, {@link #STATE_SUFFIX} or {@link #TREE_SUFFIX}
      */
-    static Path temporaryPath(Path directory, String name, String transfer, String suffix) throws StoreException {
-        String tail = "." + transfer + suffix;
-        int nameBytesMax = NAME_BYTES_MAX - 1 - utf8Bytes("." + transfer + STATE_SUFFIX);
+    static Path temporaryPath(Path directory, String name, String token, String suffix) throws StoreException {
+        String tail = "." + token + suffix;
+        int nameBytesMax = NAME_BYTES_MAX - 1 - utf8Bytes("." + token + STATE_SUFFIX);
         if (nameBytesMax < 1) {
-            throw refused(transfer, "the transfer ID is too long for a file name");
+            throw refusedException(token, "the transfer ID is too long for a file name");
         }
         String head = name;
         while (utf8Bytes(head) > nameBytesMax) {
@@ -96,7 +96,7 @@ public final class SafeName {
             throw StoreException.of("list", target.resolveSibling(""), e);
         }
         if (other.isPresent()) {
-            throw refused(
+            throw refusedException(
                     String.valueOf(target.getFileName()),
                     "the recipient's file system treats it as " + other.get() + ", which would be replaced");
         }
@@ -107,11 +107,11 @@ public final class SafeName {
         try {
             Path resolved = base.resolve(name).normalize();
             if (!base.equals(resolved.getParent())) {
-                throw refused(name, "it resolves outside the receive directory");
+                throw refusedException(name, "it resolves outside the receive directory");
             }
             return resolved;
         } catch (InvalidPathException e) {
-            throw refused(name, "this system cannot store it: " + e.getReason());
+            throw refusedException(name, "this system cannot store it: " + e.getReason());
         }
     }
 
@@ -122,11 +122,11 @@ public final class SafeName {
                     .encode(CharBuffer.wrap(name))
                     .remaining();
         } catch (CharacterCodingException e) {
-            throw refused("(not printable)", "it is not valid Unicode");
+            throw refusedException("(not printable)", "it is not valid Unicode");
         }
     }
 
-    private static StoreException refused(String name, String reason) {
+    private static StoreException refusedException(String name, String reason) {
         return new StoreException(
                 StoreException.Kind.NAME_REFUSED,
                 "rejected the file name '" + name + "': " + reason + "; send the file under another name");

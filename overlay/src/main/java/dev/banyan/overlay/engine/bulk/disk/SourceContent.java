@@ -29,7 +29,7 @@ public interface SourceContent extends ChunkFile, Closeable {
     default byte[] readAll() throws StoreException {
         byte[] bytes = readOnce();
         if (mayChangeUndetected() && !Arrays.equals(bytes, readOnce())) {
-            throw changedException();
+            throw readsDifferException();
         }
         return bytes;
     }
@@ -48,7 +48,7 @@ public interface SourceContent extends ChunkFile, Closeable {
             long position = (long) chunk * chunkBytes;
             read(position, (int) Math.min(chunkBytes, sizeBytes() - position), buffer.clear());
             if (!isUnchanged.test(chunk, buffer)) {
-                throw changedException();
+                throw readsDifferException();
             }
         }
     }
@@ -82,7 +82,7 @@ public interface SourceContent extends ChunkFile, Closeable {
     }
 
     /** Returns the exception to throw when two reads of the same range have returned different bytes. */
-    default StoreException changedException() {
+    default StoreException readsDifferException() {
         return new StoreException(
                 StoreException.Kind.SOURCE_CHANGED,
                 path() + " changed while it was being sent; send it again when it is no longer being modified");

@@ -231,11 +231,12 @@ public final class SourceFile implements SourceContent {
         try {
             long currentSizeBytes = channel.size();
             if (currentSizeBytes != sizeBytes) {
-                throw changedError("its size changed from " + sizeBytes + " to " + currentSizeBytes + " bytes");
+                throw sourceChangedException(
+                        "its size changed from " + sizeBytes + " to " + currentSizeBytes + " bytes");
             }
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
             if (Objects.equals(fileKey, attributes.fileKey()) && !modifiedTime.equals(attributes.lastModifiedTime())) {
-                throw changedError(
+                throw sourceChangedException(
                         "it was modified at " + attributes.lastModifiedTime() + ", after the transfer started");
             }
         } catch (NoSuchFileException e) {
@@ -244,7 +245,7 @@ public final class SourceFile implements SourceContent {
         } catch (IOException e) {
             AtomicRenamer.Handle handle = renamerHandle;
             if (handle != null && handle.wasClosedForRename()) {
-                throw changedError("this node has closed it in order to replace it with a newer version");
+                throw sourceChangedException("this node has closed it in order to replace it with a newer version");
             }
             throw StoreException.of("inspect", path, e);
         }
@@ -322,7 +323,7 @@ public final class SourceFile implements SourceContent {
         }
     }
 
-    private StoreException changedError(String how) {
+    private StoreException sourceChangedException(String how) {
         return new StoreException(
                 Kind.SOURCE_CHANGED,
                 "the file " + path.toAbsolutePath() + " changed while it was being sent: " + how

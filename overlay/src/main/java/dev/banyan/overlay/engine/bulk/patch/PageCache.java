@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class PageCache implements PatchInput {
     private static final int PAGE_BITS = 12;
     private static final int PAGE_BYTES = 1 << PAGE_BITS;
-    private static final int SCATTERED_RUN_BYTES = 1 << 15;
-    private static final int RUN_BYTES_MAX = 1 << 18;
+    private static final int SCATTERED_BATCH_BYTES = 1 << 15;
+    private static final int BATCH_BYTES_MAX = 1 << 18;
     private static final int SCATTERED_READS_BEFORE_SPILL = 1024;
 
     private final byte[] data;
@@ -24,7 +24,7 @@ final class PageCache implements PatchInput {
     private PatchInput input;
     private @Nullable ScratchFile spill;
     private long scatteredReadCount;
-    private long runEnd;
+    private long batchEnd;
 
     /**
      * The number of bytes copied or matched since the last miss. The batch size doubles only if at least an eighth of
@@ -32,7 +32,7 @@ final class PageCache implements PatchInput {
      */
     private long usedBytes;
 
-    private int runBytes = SCATTERED_RUN_BYTES;
+    private int batchBytes = SCATTERED_BATCH_BYTES;
 
     /**
      * Creates a cache. {@code spill} is the temporary file to which the input may be copied; null if {@code input} is
@@ -41,7 +41,7 @@ final class PageCache implements PatchInput {
     PageCache(PatchInput input, long capacityBytes, @Nullable ScratchFile spill) {
         this.input = input;
         this.spill = spill;
-        data = new byte[Words.clampedPowerOfTwo(capacityBytes, SCATTERED_RUN_BYTES, 1 << 30)];
+        data = new byte[Words.clampedPowerOfTwo(capacityBytes, SCATTERED_BATCH_BYTES, 1 << 30)];
         tags = new long[data.length >>> PAGE_BITS];
     }
 
@@ -92,8 +92,8 @@ final class PageCache implements PatchInput {
         for (long page = from >>> PAGE_BITS; page <= to >>> PAGE_BITS; page++) {
             tags[(int) page & (tags.length - 1)] = 0;
         }
-        runEnd = from & -PAGE_BYTES;
-        runBytes = Words.clampedPowerOfTwo(to - from, PAGE_BYTES, RUN_BYTES_MAX);
+        batchEnd = from & -PAGE_BYTES;
+        batchBytes = Words.clampedPowerOfTwo(to - from, PAGE_BYTES, BATCH_BYTES_MAX);
     }
 
     private static int restOfPage(int offset) {
@@ -109,33 +109,33 @@ final class PageCache implements PatchInput {
     }
 
     private void load(long position) throws IOException {
-        int unit = spill == null ? PAGE_BYTES : SCATTERED_RUN_BYTES;
+        int unit = spill == null ? PAGE_BYTES : SCATTERED_BATCH_BYTES;
         long start = position & -unit;
-        if (start == runEnd && usedBytes >= runBytes / 8) {
-            runBytes = Math.min(RUN_BYTES_MAX, 2 * runBytes);
+        if (start == batchEnd && usedBytes >= batchBytes / 8) {
+            batchBytes = Math.min(BATCH_BYTES_MAX, 2 * batchBytes);
         } else {
-            runBytes = unit;
+            batchBytes = unit;
             if (spill != null
-                    && ++scatteredReadCount > SCATTERED_READS_BEFORE_SPILL + sizeBytes() / SCATTERED_RUN_BYTES) {
+                    && ++scatteredReadCount > SCATTERED_READS_BEFORE_SPILL + sizeBytes() / SCATTERED_BATCH_BYTES) {
                 spillTo(spill);
             }
         }
         int offset = (int) start & (data.length - 1);
-        int count = (int) Math.min(Math.min(runBytes, data.length - offset), sizeBytes() - start);
+        int count = (int) Math.min(Math.min(batchBytes, data.length - offset), sizeBytes() - start);
         input.read(start, data, offset, count);
         for (int done = 0; done < count; done += PAGE_BYTES) {
             tags[(offset + done) >>> PAGE_BITS] = ((start + done) >>> PAGE_BITS) + 1;
         }
-        runEnd = start + count;
+        batchEnd = start + count;
         usedBytes = 0;
     }
 
     private void spillTo(ScratchFile file) throws IOException {
-        byte[] run = new byte[RUN_BYTES_MAX];
-        for (long at = 0; at < sizeBytes(); at += run.length) {
-            int count = (int) Math.min(run.length, sizeBytes() - at);
-            input.read(at, run, 0, count);
-            file.write(at, run, count);
+        byte[] batch = new byte[BATCH_BYTES_MAX];
+        for (long at = 0; at < sizeBytes(); at += batch.length) {
+            int count = (int) Math.min(batch.length, sizeBytes() - at);
+            input.read(at, batch, 0, count);
+            file.write(at, batch, count);
         }
         input = file;
         spill = null;

@@ -127,14 +127,14 @@ public final class StripePlanner {
     /**
      * Chooses the number of stripes for a file.
      *
-     * @param receivers the number of recipients
+     * @param recipients the number of recipients
      * @param stripesMax the maximum number of stripes
      * @return the largest count with which no member has more children than there are stripes, so that no member sends
      *     more than one copy of the file; 1 if there is no such count
      */
-    public static int stripesFor(int receivers, int stripesMax) {
-        for (int stripes = Math.min(stripesMax, receivers); stripes > 1; stripes--) {
-            if (childLimit(receivers, receivers / stripes) <= stripes) {
+    public static int stripesFor(int recipients, int stripesMax) {
+        for (int stripes = Math.min(stripesMax, recipients); stripes > 1; stripes--) {
+            if (childLimit(recipients, recipients / stripes) <= stripes) {
                 return stripes;
             }
         }
@@ -145,8 +145,8 @@ public final class StripePlanner {
      * Returns the number of children that each interior member of a stripe must accept, given that the source has one
      * child in that stripe.
      */
-    private static int childLimit(int receivers, int interiors) {
-        return Math.max(1, Math.ceilDiv(receivers - 1, interiors));
+    private static int childLimit(int recipients, int interiors) {
+        return Math.max(1, Math.ceilDiv(recipients - 1, interiors));
     }
 
     /** Sets which members can connect to which. Initially, every member that accepts connections is reachable by all. */
@@ -336,15 +336,16 @@ public final class StripePlanner {
     }
 
     /** Switches to the stripe count with the shortest estimated transfer time, if the saving is large enough. */
-    private void chooseStripeCount(int eligible, SortedMap<NodeId, RosterMember> roster) {
-        int receivers = roster.size() - 1;
+    private void chooseStripeCount(int eligibleCount, SortedMap<NodeId, RosterMember> roster) {
+        int recipients = roster.size() - 1;
         int best = stripes;
-        for (int count = 2; count <= Math.min(eligible, CHOSEN_STRIPES_MAX); count++) {
-            boolean better = estimatedTime(count, eligible, receivers) < estimatedTime(best, eligible, receivers);
+        for (int count = 2; count <= Math.min(eligibleCount, CHOSEN_STRIPES_MAX); count++) {
+            boolean better =
+                    estimatedTime(count, eligibleCount, recipients) < estimatedTime(best, eligibleCount, recipients);
             best = better ? count : best;
         }
-        double currentTime = estimatedTime(stripes, eligible, receivers);
-        double saved = currentTime - estimatedTime(best, eligible, receivers);
+        double currentTime = estimatedTime(stripes, eligibleCount, recipients);
+        double saved = currentTime - estimatedTime(best, eligibleCount, recipients);
         boolean worthIt = planWithoutDetours == null
                 ? saved > INITIAL_RESTRIPE_SHARE * currentTime
                 : saved > RESTRIPE_SHARE * currentTime && saved * copySeconds(roster) > RESTRIPE_SAVING_SECONDS_MIN;
@@ -365,14 +366,15 @@ public final class StripePlanner {
 
     /**
      * Estimates the transfer time with {@code count} stripes, as a multiple of the time to send one copy of the file.
-     * Considers only the uplinks. {@code eligible} is the number of recipients that may forward chunks.
+     * Considers only the uplinks. {@code eligibleCount} is the number of recipients that may forward chunks.
      */
-    private static double estimatedTime(int count, int eligible, int receivers) {
-        if (eligible == 0) {
-            return receivers;
+    private static double estimatedTime(int count, int eligibleCount, int recipients) {
+        if (eligibleCount == 0) {
+            return recipients;
         }
-        int stripesPerRelay = Math.ceilDiv(count, eligible);
-        return Math.max(1, (double) childLimit(receivers, Math.max(1, eligible / count)) * stripesPerRelay / count);
+        int stripesPerRelay = Math.ceilDiv(count, eligibleCount);
+        return Math.max(
+                1, (double) childLimit(recipients, Math.max(1, eligibleCount / count)) * stripesPerRelay / count);
     }
 
     private List<StripePlan.Seat> planForestSeats(
@@ -380,7 +382,7 @@ public final class StripePlanner {
         TreeMap<NodeId, RosterMember> strong = new TreeMap<>(roster);
         strong.keySet().removeAll(weak);
         Forest planned = planForest(strong, interiors);
-        return seats(roster, weak, planned);
+        return seatsOfForest(roster, weak, planned);
     }
 
     private Forest planForest(SortedMap<NodeId, RosterMember> roster, int interiors) {
@@ -429,7 +431,8 @@ public final class StripePlanner {
         return new ForestRoster(indexOf(header.source()), limits);
     }
 
-    private List<StripePlan.Seat> seats(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, Forest planned) {
+    private List<StripePlan.Seat> seatsOfForest(
+            SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, Forest planned) {
         List<NodeId> nodes = List.copyOf(roster.keySet());
         TreeMap<Integer, Integer> seatOfIndex = new TreeMap<>();
         for (int seat = 0; seat < nodes.size(); seat++) {

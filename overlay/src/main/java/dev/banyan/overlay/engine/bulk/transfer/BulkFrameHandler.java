@@ -195,9 +195,9 @@ final class BulkFrameHandler {
 
         private Optional<String> onRequest(BulkFrame.Request frame) {
             List<Integer> indexes = frame.indexes();
-            if (indexes.isEmpty() || indexes.size() > TransferSettings.REQUEST_WINDOW_MAX) {
+            if (indexes.isEmpty() || indexes.size() > TransferSettings.CHUNKS_PER_REQUEST_MAX) {
                 return Optional.of("it requested " + indexes.size() + " chunks at once; the valid range is 1.."
-                        + TransferSettings.REQUEST_WINDOW_MAX);
+                        + TransferSettings.CHUNKS_PER_REQUEST_MAX);
             }
             int last = -1;
             for (int index : indexes) {

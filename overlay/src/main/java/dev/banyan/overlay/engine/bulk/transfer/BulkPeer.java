@@ -97,9 +97,9 @@ final class BulkPeer {
      * The chunks from the peer that failed verification. The peer considers them delivered, and sends them again only
      * on request.
      */
-    final BitSet corrupt = new BitSet();
+    final BitSet corruptChunks = new BitSet();
 
-    int badChunks;
+    int badChunkCount;
     /**
      * The credit that the peer has used, in bytes of payload. Pulled chunks use no credit. {@link #grantedBytes} is the
      * total credit that the peer has been granted.
@@ -166,7 +166,7 @@ final class BulkPeer {
 
     /** Whether this node may pull from the peer now. */
     boolean servesPulls() {
-        return status.serves() && isUsable() && !pureRelay && badChunks == 0;
+        return status.serves() && isUsable() && !pureRelay && badChunkCount == 0;
     }
 
     /**

@@ -66,14 +66,14 @@ final class ChunkTable {
         notLacking.stream().takeWhile(index -> index < chunks).forEach(index -> lackingPerStripe[stripeOf(index)]--);
     }
 
-    private void markReceived(int index) {
+    private void addToReceivedSet(int index) {
         if (lacks(index)) {
             lackingPerStripe[stripeOf(index)]--;
         }
         received.set(index);
     }
 
-    private void markNotReceived(int index) {
+    private void removeFromReceivedSet(int index) {
         received.clear(index);
         if (lacks(index)) {
             lackingPerStripe[stripeOf(index)]++;
@@ -83,7 +83,7 @@ final class ChunkTable {
     /** Adds verified chunks that are already in the file: reused local data, or the content at the source. */
     void addStored(BitSet chunks) {
         chunks.stream().forEach(index -> {
-            markReceived(index);
+            addToReceivedSet(index);
             verified.set(index);
             stored.set(index);
             verifiedBytes += header.chunkLength(index);
@@ -91,8 +91,8 @@ final class ChunkTable {
     }
 
     /** Records that a chunk has arrived on the link and has yet to be verified. */
-    void markReceived(int index, int link) {
-        markReceived(index);
+    void addToReceivedSet(int index, int link) {
+        addToReceivedSet(index);
         linkOfUnverifiedChunk.put(index, link);
         requests.remove(index);
         unstoredBytes += header.chunkLength(index);
@@ -107,7 +107,7 @@ final class ChunkTable {
 
     /** Records that a chunk failed verification, and returns the link that delivered it. */
     int markRejected(int index) {
-        markNotReceived(index);
+        removeFromReceivedSet(index);
         unstoredBytes -= header.chunkLength(index);
         return takeDeliveringLink(index);
     }
@@ -137,7 +137,7 @@ final class ChunkTable {
     /** Discards a verified chunk that was not stored. It stays unwanted until {@link #setWanted} includes it again. */
     void forget(int index) {
         unwanted.set(index);
-        markNotReceived(index);
+        removeFromReceivedSet(index);
         verified.clear(index);
         verifiedBytes -= header.chunkLength(index);
         unstoredBytes -= header.chunkLength(index);
@@ -146,7 +146,7 @@ final class ChunkTable {
     /** Discards all stored chunks, because the file is lost. */
     void discardStored() {
         stored.stream().forEach(index -> {
-            markNotReceived(index);
+            removeFromReceivedSet(index);
             verified.clear(index);
             verifiedBytes -= header.chunkLength(index);
         });

@@ -32,7 +32,7 @@ final class EndGame {
     /** The chunks being verified that were both due from their upstream and requested from a neighbour. */
     private final BitSet expectedTwice = new BitSet();
 
-    private long receivedChunks;
+    private long receivedChunkCount;
     /**
      * The start of the period over which the average interval between chunks is measured. It lies just before the
      * arrival of the first chunk, and is moved forward by any time that this node spends without an upstream. The
@@ -62,8 +62,8 @@ final class EndGame {
 
     private void updateAveragingPeriod() {
         long count = state.counters.receivedBytes / state.header.chunkBytes();
-        if (count > receivedChunks) {
-            receivedChunks = count;
+        if (count > receivedChunkCount) {
+            receivedChunkCount = count;
             lastArrivalNanos = state.nowNanos;
         }
         if (lacksUpstream || count == 0) {
@@ -82,13 +82,13 @@ final class EndGame {
     private boolean hasBegun() {
         int count = state.chunks.lackingCount();
         int endGameChunks = Math.min(state.settings.endGameChunks(), state.header.chunkCount() / CHUNK_COUNT_DIVISOR);
-        return count > 0 && count <= endGameChunks && count <= receivedChunks && !state.pureRelay;
+        return count > 0 && count <= endGameChunks && count <= receivedChunkCount && !state.pureRelay;
     }
 
     private void update(int index) {
         BulkPeer upstream = state.upstreams[state.stripeOf(index)];
         Deadline deadline = deadlines.get(index);
-        if (upstream == null || upstream.corrupt.get(index)) {
+        if (upstream == null || upstream.corruptChunks.get(index)) {
             deadlines.remove(index);
         } else if (deadline == null || deadline.link() != upstream.number) {
             deadlines.put(index, new Deadline(upstream.number, state.nowNanos + timeoutNanos(state.stripeOf(index))));
@@ -97,7 +97,7 @@ final class EndGame {
 
     /** Returns the timeout for the remaining chunks of the stripe. */
     private long timeoutNanos(int stripe) {
-        long stripeIntervalNanos = (lastArrivalNanos - averagingStartNanos) / receivedChunks * state.stripeCount();
+        long stripeIntervalNanos = (lastArrivalNanos - averagingStartNanos) / receivedChunkCount * state.stripeCount();
         return Math.max(
                 state.settings.upstreamIdle().toNanos(),
                 LATE_FACTOR * stripeIntervalNanos * state.chunks.lackingCountOf(stripe));

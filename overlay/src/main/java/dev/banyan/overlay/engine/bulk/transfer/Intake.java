@@ -75,7 +75,7 @@ final class Intake {
         state.chunksToRetry.remove(index);
         repairs.arrived(index, linkNumber);
         state.puller.received(index);
-        state.chunks.markReceived(index, linkNumber);
+        state.chunks.addToReceivedSet(index, linkNumber);
         state.emit(new TransferEffect.Verify(index, handle, !state.pureRelay));
         return true;
     }
@@ -134,13 +134,13 @@ final class Intake {
     }
 
     private void recordBadChunk(BulkPeer link, int index) {
-        link.corrupt.set(index);
-        link.badChunks++;
-        if (link.badChunks >= state.settings.badChunkLimit()) {
+        link.corruptChunks.set(index);
+        link.badChunkCount++;
+        if (link.badChunkCount >= state.settings.badChunkLimit()) {
             state.closeLink(
                     link,
                     TransferEffect.CloseCause.BAD_CHUNKS,
-                    link.peer + " sent " + link.badChunks + " chunks with a wrong digest");
+                    link.peer + " sent " + link.badChunkCount + " chunks with a wrong digest");
         }
     }
 

@@ -86,7 +86,7 @@ final class LocalCopy {
     }
 
     /** Adds chunks that were found locally, verified and stored. */
-    void found(Bitmap chunks) {
+    void onChunksFound(Bitmap chunks) {
         if (state.over || state.pureRelay) {
             return;
         }
@@ -108,7 +108,7 @@ final class LocalCopy {
 
     // ---- incoming chunks
 
-    void verified(int index) {
+    void onChunkVerified(int index) {
         if (!state.over) {
             intake.onVerified(index);
             int from = state.chunks.markVerified(index);
@@ -117,13 +117,13 @@ final class LocalCopy {
         }
     }
 
-    void rejected(int index) {
+    void onChunkRejected(int index) {
         if (!state.over) {
             intake.onVerificationFailed(index).ifPresent(this::abandon);
         }
     }
 
-    void stored(int index) {
+    void onChunkStored(int index) {
         // A write that was in progress when the file was abandoned may still complete.
         if (state.over || state.pureRelay) {
             return;

@@ -78,7 +78,7 @@ final class PureRelay {
             if (!isRequested && state.upstreams[state.stripeOf(index)] == upstream) {
                 batch.add(index);
             }
-            if (batch.size() == TransferSettings.REQUEST_WINDOW_MAX) {
+            if (batch.size() == TransferSettings.CHUNKS_PER_REQUEST_MAX) {
                 state.send(upstream, new BulkFrame.Request(batch));
                 batch.clear();
             }
@@ -102,13 +102,13 @@ final class PureRelay {
 
     private void releaseUnneededChunks() {
         BitSet held = state.chunks.verified();
-        List<Integer> relayed = new ArrayList<>();
+        List<Integer> unneeded = new ArrayList<>();
         for (int index = held.nextSetBit(0); index >= 0; index = held.nextSetBit(index + 1)) {
             if (!state.isAwaitedByPeer(index)) {
-                relayed.add(index);
+                unneeded.add(index);
             }
         }
-        for (int index : relayed) {
+        for (int index : unneeded) {
             state.chunks.forget(index);
             state.emit(new TransferEffect.Forget(index));
         }

@@ -172,7 +172,7 @@ final class Repairs {
             if (awaitsBusyPeer && link.toSource) {
                 return;
             }
-            boolean wasLateOrCorrupt = endGame.isLate(index, link.number) || link.corrupt.get(index);
+            boolean wasLateOrCorrupt = endGame.isLate(index, link.number) || link.corruptChunks.get(index);
             if (wasLateOrCorrupt
                     || !link.isUsable()
                     || link.isLeaf()
@@ -233,8 +233,8 @@ final class Repairs {
                     || !state.crossSite.allows(state.stripeOf(index), link)) {
                 continue;
             }
-            if (link.number == lastTried || link.corrupt.get(index)) {
-                lastResort = lastResort == null || lastResort.corrupt.get(index) ? link : lastResort;
+            if (link.number == lastTried || link.corruptChunks.get(index)) {
+                lastResort = lastResort == null || lastResort.corruptChunks.get(index) ? link : lastResort;
             } else if (canRequestFrom(link)) {
                 return link;
             } else {

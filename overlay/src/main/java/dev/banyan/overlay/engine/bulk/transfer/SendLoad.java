@@ -45,7 +45,7 @@ final class SendLoad {
      */
     private static final long STUCK_LINK_NANOS = 1_000_000_000;
 
-    private static final int CONCURRENT_LINKS_MIN = 2;
+    private static final int BASE_CONCURRENT_LINKS = 2;
 
     /**
      * The source regards a peer as a slow relay once that peer's status has been "backlogged" in this many of the last
@@ -106,7 +106,7 @@ final class SendLoad {
      * would be queued behind those chunks.
      */
     boolean allowsAnotherLink() {
-        int spareLinks = (stragglers.isSelfStraggler() && !isPushingToAnyPeer() ? 1 : CONCURRENT_LINKS_MIN)
+        int spareLinks = (stragglers.isSelfStraggler() && !isPushingToAnyPeer() ? 1 : BASE_CONCURRENT_LINKS)
                 + (int) unitsPerPeriod;
         for (BulkPeer link : state.links.values()) {
             boolean isSending = link.downstream.unsentCount() > 0

@@ -7,11 +7,11 @@ package dev.banyan.overlay.engine.bulk.transfer;
  */
 final class Stragglers {
     /**
-     * A member is a straggler if its chunk count is below the median by more than {@code MARGIN_CHUNKS + PERIODS *
+     * A member is a straggler if its chunk count is below the median by more than {@code MARGIN_CHUNKS + MARGIN_PERIODS *
      * medianGrowth}, where {@link #medianGrowth} is the median's average growth between two calls of {@link
      * #endPeriod}. No member is a straggler until that growth has been measured for this many periods.
      */
-    private static final int PERIODS = 6;
+    private static final int MARGIN_PERIODS = 6;
 
     private static final int MARGIN_CHUNKS = 3;
 
@@ -40,11 +40,12 @@ final class Stragglers {
                 .toArray();
         int median = counts.length == 0 ? 0 : counts[counts.length / 2];
         if (previousMedian > 0) {
-            periodCount = Math.min(PERIODS, periodCount + 1);
+            periodCount = Math.min(MARGIN_PERIODS, periodCount + 1);
             medianGrowth += (Math.max(0, median - previousMedian) - medianGrowth) / periodCount;
         }
         previousMedian = median;
-        double stragglerThreshold = periodCount < PERIODS ? 0 : median - MARGIN_CHUNKS - PERIODS * medianGrowth;
+        double stragglerThreshold =
+                periodCount < MARGIN_PERIODS ? 0 : median - MARGIN_CHUNKS - MARGIN_PERIODS * medianGrowth;
         isSelfStraggler = !state.isSource && state.chunks.verified().cardinality() < stragglerThreshold;
         for (BulkPeer link : state.links.values()) {
             link.load.peerIsStraggler = link.load.peerChunkCount < stragglerThreshold;

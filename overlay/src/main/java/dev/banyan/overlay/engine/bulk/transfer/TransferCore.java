@@ -428,7 +428,7 @@ public final class TransferCore {
     /** Reports that the chunk of a {@link TransferEffect.Verify} matches the digest in its page. */
     public List<TransferEffect> chunkVerified(long nowNanos, int index) {
         state.nowNanos = nowNanos;
-        copy.verified(index);
+        copy.onChunkVerified(index);
         return update();
     }
 
@@ -438,14 +438,14 @@ public final class TransferCore {
      */
     public List<TransferEffect> chunkRejected(long nowNanos, int index) {
         state.nowNanos = nowNanos;
-        copy.rejected(index);
+        copy.onChunkRejected(index);
         return update();
     }
 
     /** Reports that a verified chunk has been written to the file. */
     public List<TransferEffect> chunkStored(long nowNanos, int index) {
         state.nowNanos = nowNanos;
-        copy.stored(index);
+        copy.onChunkStored(index);
         return update();
     }
 
@@ -490,7 +490,7 @@ public final class TransferCore {
      */
     public List<TransferEffect> chunksFound(long nowNanos, Bitmap chunks) {
         state.nowNanos = nowNanos;
-        copy.found(chunks);
+        copy.onChunksFound(chunks);
         return update();
     }
 

@@ -47,7 +47,7 @@ public record TransferSettings(
     /** The maximum of {@link #windowBytes}, and of the unused credit that a peer may grant. */
     public static final long WINDOW_BYTES_MAX = 1L << 30;
 
-    public static final int REQUEST_WINDOW_MAX = 1024;
+    public static final int CHUNKS_PER_REQUEST_MAX = 1024;
 
     private static final long WINDOW_BYTES_MIN = 1L << 20;
 

@@ -143,7 +143,7 @@ final class UpstreamChoice {
      */
     private boolean hasStripeFailed(int stripe) {
         BulkPeer current = state.upstreams[stripe];
-        return (current != null && (current.pureRelay || current.badChunks > 0))
+        return (current != null && (current.pureRelay || current.badChunkCount > 0))
                 || (hasPlan() && state.plannedParents.get(stripe).isEmpty());
     }
 
@@ -211,7 +211,9 @@ final class UpstreamChoice {
         catchUp.update(current);
         BulkPeer chosen = upstreamFromPlan(stripe, current);
         if (chosen == null) {
-            chosen = current == null || current.suspected ? initialUpstream(stripe) : replacementFor(stripe, current);
+            chosen = current == null || current.suspected
+                    ? upstreamByPreference(stripe)
+                    : replacementFor(stripe, current);
         }
         chosen = catchUp.overrideUpstream(current, chosen == null ? current : chosen);
         if (chosen != null && chosen != current) {
@@ -241,8 +243,8 @@ final class UpstreamChoice {
                 .entrySet()
                 .removeIf(chunk -> state.stripeOf(chunk.getKey()) == stripe
                         && chunk.getValue() != upstream.number
-                        && !upstream.corrupt.get(chunk.getKey()));
-        upstream.corrupt.stream()
+                        && !upstream.corruptChunks.get(chunk.getKey()));
+        upstream.corruptChunks.stream()
                 .filter(index -> state.stripeOf(index) == stripe && state.chunks.lacks(index))
                 .filter(index -> !state.chunks.requests().containsKey(index))
                 .forEach(index -> state.chunksToRetry.putIfAbsent(index, upstream.number));
@@ -572,7 +574,7 @@ final class UpstreamChoice {
      * no peer is eligible, and while the stripe still waits for the plan or its planned parent. The last resort is a
      * pure relay, which advertises no chunks but may be able to deliver any of them.
      */
-    private @Nullable BulkPeer initialUpstream(int stripe) {
+    private @Nullable BulkPeer upstreamByPreference(int stripe) {
         if (state.nowNanos < planDeadlineNanos) {
             return null;
         }

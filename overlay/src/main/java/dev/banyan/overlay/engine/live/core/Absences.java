@@ -43,11 +43,11 @@ final class Absences {
      * One member's absence.
      *
      * @param sinceNanos the start of the absence, in {@link LiveState#elapsedNanos}
-     * @param forgottenNanos the latest archiving time, in the same clock, among the streams that the member has
+     * @param withdrawnArchivedNanos the latest archiving time, in the same clock, among the streams that the member has
      *     withdrawn; {@link LiveState#NEVER} if there are none
      * @param recordedNanos the time at which this node last recorded the absence, in {@link LiveState#nowNanos}
      */
-    private record Absence(long sinceNanos, long forgottenNanos, long recordedNanos) {}
+    private record Absence(long sinceNanos, long withdrawnArchivedNanos, long recordedNanos) {}
 
     /** The {@code number}th loss that a root has declared, at a time in {@link LiveState#elapsedNanos}. */
     private record Loss(NodeId root, long number, long nanos) {}
@@ -110,16 +110,16 @@ final class Absences {
                 .min()
                 .orElse(rootSinceNanos);
         overdue.clear();
-        long forgottenNanos = state.archive.newestWithdrawnArchivedNanos >= sinceNanos
+        long withdrawnArchivedNanos = state.archive.newestWithdrawnArchivedNanos >= sinceNanos
                 ? state.archive.newestWithdrawnArchivedNanos
                 : LiveState.NEVER;
         if (ownLossNanos >= rootSinceNanos) {
             // This node declared a loss while it was the root, but that loss interrupted only the subscriptions in its
             // own tree. Report the loss as a withdrawn stream. If the new root was already the root of another tree at
             // the time of the loss, this report makes the new root interrupt all subscriptions too.
-            forgottenNanos = Math.max(forgottenNanos, ownLossNanos);
+            withdrawnArchivedNanos = Math.max(withdrawnArchivedNanos, ownLossNanos);
         }
-        absent.put(state.self, new Absence(sinceNanos, forgottenNanos, state.nowNanos));
+        absent.put(state.self, new Absence(sinceNanos, withdrawnArchivedNanos, state.nowNanos));
         state.mustReport = true;
         parent = null;
     }
@@ -251,12 +251,12 @@ final class Absences {
     }
 
     void absentReceived(RecoveryMessage.Absent message) {
-        long forgottenNanos = message.forgottenAgeNanos() == RecoveryMessage.AGE_NANOS_MAX
+        long withdrawnArchivedNanos = message.withdrawnAgeNanos() == RecoveryMessage.AGE_NANOS_MAX
                 ? LiveState.NEVER
-                : state.elapsedNanos() - message.forgottenAgeNanos();
+                : state.elapsedNanos() - message.withdrawnAgeNanos();
         recordAbsence(
                 message.member(),
-                new Absence(state.elapsedNanos() - message.ageNanos(), forgottenNanos, state.nowNanos));
+                new Absence(state.elapsedNanos() - message.ageNanos(), withdrawnArchivedNanos, state.nowNanos));
     }
 
     private void recordAbsence(NodeId member, Absence absence) {
@@ -264,7 +264,7 @@ final class Absences {
         Absence known = absent.getOrDefault(member, absence);
         Absence merged = new Absence(
                 Math.min(known.sinceNanos(), absence.sinceNanos()),
-                Math.max(known.forgottenNanos(), absence.forgottenNanos()),
+                Math.max(known.withdrawnArchivedNanos(), absence.withdrawnArchivedNanos()),
                 state.nowNanos);
         if (absent.size() >= state.settings.rosterLimit()
                 && !absent.containsKey(member)
@@ -286,7 +286,9 @@ final class Absences {
             state.send(
                     parent,
                     new RecoveryMessage.Absent(
-                            member, state.ageNanos(absence.sinceNanos()), state.ageNanos(absence.forgottenNanos())));
+                            member,
+                            state.ageNanos(absence.sinceNanos()),
+                            state.ageNanos(absence.withdrawnArchivedNanos())));
         }
     }
 
@@ -558,7 +560,7 @@ final class Absences {
         if (!member.equals(state.self) && !roster.isPresent(member)) {
             return false;
         }
-        if (absence.forgottenNanos() >= rootSinceNanos) {
+        if (absence.withdrawnArchivedNanos() >= rootSinceNanos) {
             declareLoss();
         } else if (!member.equals(state.self)
                 && state.archive.newestWithdrawnArchivedNanos

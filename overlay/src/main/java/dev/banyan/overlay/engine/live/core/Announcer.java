@@ -23,8 +23,8 @@ final class Announcer {
      * not due ({@link Channel#reannounceNanos}).
      */
     void announce(StreamState stream, PeerLink link) {
-        Channel channel = link.channel(stream);
-        boolean wasRefusedAgain = channel.refusedByPeer && channel.reannounced;
+        Channel channel = link.getOrCreateChannel(stream);
+        boolean wasRefusedAgain = channel.refusedByPeer && channel.immediateRetryUsed;
         if (channel.ownAlias != 0 || (wasRefusedAgain && state.nowNanos < channel.reannounceNanos())) {
             return;
         }

@@ -137,7 +137,7 @@ final class Archive {
         long cost = memoryCost(stream, stream.logEnd - stream.logStart);
         return pinnedCount < state.settings.tombstoneLimit() / 2
                 && state.memory.pinnedBytes + cost <= state.memory.sharedBytes() / 2
-                && cost <= state.memory.freeBytes() + stream.sharedBytes;
+                && cost <= state.memory.freeBytes() + stream.sharedBytesUsed;
     }
 
     boolean hasRoomFor(StreamState stream, long logBytes) {

@@ -60,7 +60,7 @@ final class ArchiveFetches {
         }
         Channel channel = new Channel(link, stream);
         link.bindPeerAlias(channel);
-        channel.peerFirstBoundary = supply.low();
+        channel.peerFirstBoundary = supply.first();
         channel.peerLogEnd = Math.min(supply.until(), stream.finalOffset);
         stream.channels.add(channel);
         stream.upstream = channel;
@@ -255,7 +255,7 @@ final class ArchiveFetches {
     }
 
     private @Nullable PeerLink nextUntriedLink(StreamState stream, ArchiveSearch search, @Nullable PeerLink except) {
-        for (int number : stream.sourceLinks) {
+        for (int number : stream.supplierLinks) {
             PeerLink child = state.links.get(number);
             if (child != null && isUntried(child, search, except)) {
                 return child;

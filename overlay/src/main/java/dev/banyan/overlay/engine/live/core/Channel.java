@@ -39,7 +39,7 @@ final class Channel {
     /** Whether the peer's refusal of the stream is in effect, so that the peer keeps no state for the stream. */
     boolean refusedByPeer;
     /** Set by a refusal. While it is set, another refusal is retried only at {@link #reannounceNanos}, not at once. */
-    boolean reannounced;
+    boolean immediateRetryUsed;
     /** The time of the peer's latest refusal of the stream, an {@code Ignored} frame. */
     long refusedNanos;
 

@@ -162,12 +162,12 @@ final class FrameDispatcher {
                 return;
             }
             link.refusedStreams.remove(stream.id);
-            Channel channel = link.channel(stream);
+            Channel channel = link.getOrCreateChannel(stream);
             link.bindPeerAlias(channel);
-            channel.reannounced = false;
-            channel.peerFirstBoundary = frame.low();
+            channel.immediateRetryUsed = false;
+            channel.peerFirstBoundary = frame.first();
             channel.peerLastBoundary = frame.last();
-            channel.peerLogEnd = frame.have();
+            channel.peerLogEnd = frame.logEnd();
             stream.setPublisherBelow(channel, link.isChild() && frame.publisherBelow());
             if (frame.floor() > stream.floor) {
                 stream.floor = frame.floor();
@@ -211,8 +211,8 @@ final class FrameDispatcher {
             for (HeldRange held : frame.held()) {
                 Channel channel = link.byPeerAlias(held.alias());
                 if (channel != null) {
-                    channel.peerFirstBoundary = held.low();
-                    channel.peerLogEnd = held.have();
+                    channel.peerFirstBoundary = held.first();
+                    channel.peerLogEnd = held.logEnd();
                     components.upstreams().positionReceived(channel);
                     state.touch(channel.stream);
                 } else if (!link.wasAssignedByPeer(held.alias())) {
@@ -298,7 +298,7 @@ final class FrameDispatcher {
 
         private void onInterest(LiveFrame.Interest frame) {
             if (checkSenderRole(false, "topic interests")) {
-                components.interests().parentInterestsReceived(link, frame.wishes());
+                components.interests().parentInterestsReceived(link, frame.interests());
             }
         }
 
@@ -393,9 +393,9 @@ final class FrameDispatcher {
                 // The peer has refused the stream, possibly because it wrongly concluded that the publisher is gone. If
                 // this node considers the stream still active (Channel.isStreamActive), it therefore announces the
                 // stream once more without delay. A second refusal means that the peer has no room for the stream.
-                channel.refusedByPeer = channel.reannounced || !channel.isStreamActive();
+                channel.refusedByPeer = channel.immediateRetryUsed || !channel.isStreamActive();
                 channel.refusedNanos = state.nowNanos;
-                channel.reannounced = true;
+                channel.immediateRetryUsed = true;
                 channel.ownAdvertisedLogEnd = Channel.NO_LOG;
                 // The peer keeps no state for the stream, so it will never update the progress that it last reported.
                 channel.hasExtent = false;

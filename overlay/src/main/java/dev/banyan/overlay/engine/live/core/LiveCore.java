@@ -403,7 +403,7 @@ public final class LiveCore {
     }
 
     /** Whether this node has no path to the root, or the root still expects a disconnected member to return. */
-    public boolean isPartitioned() {
+    public boolean isTreeIncomplete() {
         return state.treeIncomplete;
     }
 
@@ -487,7 +487,7 @@ public final class LiveCore {
             endings.tick();
             subscribers.lingeringCounts.tick();
             interests.tick();
-        } while (state.isAnythingTouched() || !state.touchedTopics.isEmpty());
+        } while (state.hasTouchedStreamsOrCatchUp() || !state.touchedTopics.isEmpty());
         announcer.flush();
     }
 
@@ -496,7 +496,7 @@ public final class LiveCore {
      * bytes.
      */
     private void settleStreams() {
-        while (state.isAnythingTouched()) {
+        while (state.hasTouchedStreamsOrCatchUp()) {
             for (StreamState stream = state.pollTouched(); stream != null; stream = state.pollTouched()) {
                 settle(stream);
             }

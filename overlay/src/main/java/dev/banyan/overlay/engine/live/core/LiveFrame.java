@@ -14,19 +14,19 @@ public sealed interface LiveFrame {
      * announced to a child if the child's subtree wants the topic, and to any neighbour in answer to that neighbour's
      * announcement. A later announcement on the same link replaces the earlier one.
      *
-     * @param low the first message boundary from which the sender can serve the stream; beyond {@code logEnd} if the
+     * @param first the first message boundary from which the sender can serve the stream; beyond {@code logEnd} if the
      *     sender has only the middle of a large message
      * @param last the last message boundary at or below {@code logEnd}
-     * @param have the end offset of the sender's log; -1 if the sender has no log of the stream
+     * @param logEnd the end offset of the sender's log; -1 if the sender has no log of the stream
      * @param floor the low watermark, as far as the sender knows
      * @param publisherBelow whether the publisher is the sender or one of its descendants
      */
     record StreamAnnounced(
             int alias,
             StreamId stream,
-            StreamPosition low,
+            StreamPosition first,
             StreamPosition last,
-            long have,
+            long logEnd,
             long floor,
             boolean publisherBelow)
             implements LiveFrame {}
@@ -68,9 +68,9 @@ public sealed interface LiveFrame {
      * From parent to child: whether any member outside the child's subtree wants these topics. Only changes are sent; a
      * topic is initially not wanted.
      */
-    record Interest(List<TopicInterest> wishes) implements LiveFrame {
+    record Interest(List<TopicInterest> interests) implements LiveFrame {
         public Interest {
-            wishes = List.copyOf(wishes);
+            interests = List.copyOf(interests);
         }
     }
 

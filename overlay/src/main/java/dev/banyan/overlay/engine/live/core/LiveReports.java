@@ -135,7 +135,7 @@ final class LiveReports {
         return true;
     }
 
-    void forget(StreamState stream) {
+    void streamArchived(StreamState stream) {
         changedStreams.remove(stream);
         reportedExtents.remove(stream);
         recentDemotions.removeIf(member -> member.stream().equals(Optional.of(stream.id)));
@@ -263,21 +263,22 @@ final class LiveReports {
             refusals.invalidate();
         }
         for (Extent extent : report.extents()) {
-            Channel channel = child.byPeerAlias(extent.stream());
+            Channel channel = child.byPeerAlias(extent.alias());
             if (channel != null) {
                 channel.hasExtent = true;
-                channel.lowestOffset = extent.least();
-                channel.highestPosition = extent.most();
-                channel.stream.timeline.recordPublishedUpTo(extent.most().number(), state.elapsedNanos());
-                channel.demotedMembers = extent.demoted();
-                channel.stream.setPublisherBelow(channel, extent.published());
+                channel.lowestOffset = extent.lowestOffset();
+                channel.highestPosition = extent.highestPosition();
+                channel.stream.timeline.recordPublishedUpTo(
+                        extent.highestPosition().number(), state.elapsedNanos());
+                channel.demotedMembers = extent.demotedMembers();
+                channel.stream.setPublisherBelow(channel, extent.containsPublisher());
                 channel.excluded &= !hasCaughtUp(channel);
                 state.touch(channel.stream);
-            } else if (child.wasAssignedByPeer(extent.stream())) {
+            } else if (child.wasAssignedByPeer(extent.alias())) {
                 // This node has archived or refused the stream, but the stream is active at the child. This node may
                 // have wrongly concluded that the publisher is gone, so send Ignored, which makes the child announce
                 // the stream again.
-                state.send(child, new LiveFrame.Ignored(extent.stream()));
+                state.send(child, new LiveFrame.Ignored(extent.alias()));
             }
         }
         // If an excluded child's subtree has subscribed again, report its members as demoted again. The root stopped
@@ -507,8 +508,8 @@ final class LiveReports {
         List<Extent> extents = new ArrayList<>();
         for (StreamState stream : changedStreams) {
             announcer.announce(stream, parent);
-            Extent current = extent(stream, parent.channel(stream).ownAlias);
-            if (current.stream() != 0 && !current.equals(reportedExtents.put(stream, current))) {
+            Extent current = extent(stream, parent.getOrCreateChannel(stream).ownAlias);
+            if (current.alias() != 0 && !current.equals(reportedExtents.put(stream, current))) {
                 extents.add(current);
             }
         }

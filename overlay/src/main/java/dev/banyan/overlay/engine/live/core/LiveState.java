@@ -201,7 +201,7 @@ final class LiveState {
         return term;
     }
 
-    boolean isAnythingTouched() {
+    boolean hasTouchedStreamsOrCatchUp() {
         return !touchedStreams.isEmpty() || !catchingUp.isEmpty();
     }
 

@@ -29,8 +29,8 @@ final class MemoryBudget {
 
     void logClosed(StreamState stream) {
         openLogCount--;
-        usedBytes -= stream.sharedBytes;
-        stream.sharedBytes = 0;
+        usedBytes -= stream.sharedBytesUsed;
+        stream.sharedBytesUsed = 0;
     }
 
     /** Whether it is time to redistribute the shared memory, which happens periodically while memory is short. */
@@ -59,7 +59,7 @@ final class MemoryBudget {
 
     /** Returns the highest offset up to which memory allows the stream's log to grow without freeing older bytes. */
     long maxLogEnd(StreamState stream) {
-        return stream.logStart + settings.minimumWindowBytes() + stream.sharedBytes + freeBytes();
+        return stream.logStart + settings.minimumWindowBytes() + stream.sharedBytesUsed + freeBytes();
     }
 
     long freeBytes() {
@@ -84,8 +84,8 @@ final class MemoryBudget {
                 ? Math.max(
                         0, Math.max(stream.creditEnd, stream.logEnd) - stream.logStart - settings.minimumWindowBytes())
                 : 0;
-        usedBytes += neededBytes - stream.sharedBytes;
-        stream.sharedBytes = neededBytes;
+        usedBytes += neededBytes - stream.sharedBytesUsed;
+        stream.sharedBytesUsed = neededBytes;
     }
 
     /** Returns the part of {@link #sharedBytes()} that is allocated to open streams; excludes {@link #pinnedBytes}. */

@@ -42,9 +42,9 @@ abstract class Outlet {
         while (roomBytes() > 0 && admitAndCheckQueued()) {
             Cursor next = queue.remove();
             next.queued = false;
-            long turnBytes = queue.isEmpty() ? settings.dataFrameBytes() : settings.quantumBytes();
+            long batchBytesMax = queue.isEmpty() ? settings.dataFrameBytes() : settings.quantumBytes();
             long room = mayExceedRoom() ? Math.max(roomBytes(), settings.quantumBytes()) : roomBytes();
-            int bytes = (int) Math.min(next.availableBytes(), Math.min(turnBytes, room));
+            int bytes = (int) Math.min(next.availableBytes(), Math.min(batchBytesMax, room));
             bytes = bytes > 0 ? allowedBytes(next, bytes) : 0;
             if (bytes > 0) {
                 transfer(state, next, bytes);

@@ -87,7 +87,7 @@ final class PeerLink extends Outlet {
         return role == LinkRole.CHILD;
     }
 
-    Channel channel(StreamState stream) {
+    Channel getOrCreateChannel(StreamState stream) {
         Channel known = channels.get(stream.id);
         if (known == null) {
             known = new Channel(this, stream);

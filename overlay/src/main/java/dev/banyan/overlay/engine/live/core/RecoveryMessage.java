@@ -56,10 +56,10 @@ public sealed interface RecoveryMessage {
      * with {@link LiveFrame.Grant}. Even if it starts no transfer, the receiver must finish with {@link LiveFrame.Revoke}.
      *
      * @param alias the number that identifies the supplied stream on this link
-     * @param low the message boundary at which the range starts
+     * @param first the message boundary at which the range starts
      * @param until the byte offset at which the range ends
      */
-    record Supply(StreamId stream, int alias, StreamPosition low, long until) implements RecoveryMessage {}
+    record Supply(StreamId stream, int alias, StreamPosition first, long until) implements RecoveryMessage {}
 
     /** Answers {@link Fetch} if the sender lacks the messages, and no longer waits for others to send them. */
     record Unavailable(StreamId stream) implements RecoveryMessage {}
@@ -81,11 +81,11 @@ public sealed interface RecoveryMessage {
      * Towards the root: a member is or was cut off from this tree, and may have published or missed messages meanwhile.
      *
      * @param ageNanos the time since the member was cut off
-     * @param forgottenAgeNanos the age, counted from its archiving, of the newest stream that the member both archived
+     * @param withdrawnAgeNanos the age, counted from its archiving, of the newest stream that the member both archived
      *     and stopped offering during the absence; {@link #AGE_NANOS_MAX} if there is none. The root uses this time to
      *     decide whether to interrupt all subscriptions.
      */
-    record Absent(NodeId member, long ageNanos, long forgottenAgeNanos) implements RecoveryMessage {}
+    record Absent(NodeId member, long ageNanos, long withdrawnAgeNanos) implements RecoveryMessage {}
 
     /**
      * From parent to child: tells the recipient to interrupt the subscriptions in its subtree.

@@ -177,10 +177,10 @@ final class RootTasks {
             roster.dropRecordsToReport();
         }
         if (roster.hasDepartures() || reports.hasPendingDepartures()) {
-            List<Departed> gone = new ArrayList<>(roster.takeDeparted());
-            gone.addAll(reports.takePendingDepartures());
-            absences.evictionsReceived(gone);
-            recordDepartures(gone);
+            List<Departed> departures = new ArrayList<>(roster.takeDeparted());
+            departures.addAll(reports.takePendingDepartures());
+            absences.evictionsReceived(departures);
+            recordDepartures(departures);
             if (frozen) {
                 // Some low watermarks may have been waiting only for these members.
                 markAllChanged();
@@ -226,11 +226,11 @@ final class RootTasks {
                 continue;
             }
             Extent extent = reports.extent(stream, 0);
-            long highestOffset = extent.most().offset();
-            long lowestOffset = extent.least() == Extent.NOBODY ? highestOffset : extent.least();
+            long highestOffset = extent.highestPosition().offset();
+            long lowestOffset = extent.lowestOffset() == Extent.NOBODY ? highestOffset : extent.lowestOffset();
             boolean isStreamFrozen = frozen && (isNewRoot() || roster.awaitsMissing(stream.id));
             long floor = isStreamFrozen ? stream.floor : Math.max(stream.floor, lowestOffset);
-            int subscriberCount = Math.max(0, stream.topic.subscriberCount().members() - extent.demoted());
+            int subscriberCount = Math.max(0, stream.topic.subscriberCount().members() - extent.demotedMembers());
             if (roster.staleCounts.holdsBack(stream) || (lowestOffset == 0 && floor > 0)) {
                 // The subscriber count is unreliable: a child still counts a member that has moved or restarted, or a
                 // member has not reported its progress yet. Do not raise the count, because acknowledgements present it

@@ -79,7 +79,7 @@ final class StreamEndings {
         } else {
             // Clear the parent's refusal of the stream. This node then announces the stream again with its next report,
             // and the parent learns that the publisher is present.
-            from.channel(stream).refusedByPeer = false;
+            from.getOrCreateChannel(stream).refusedByPeer = false;
         }
     }
 
@@ -128,7 +128,7 @@ final class StreamEndings {
         Long since = publisherMissingSince.putIfAbsent(stream.id, state.nowNanos);
         if (since != null && !stream.appending && state.nowNanos >= lostDeadlineNanos(since, lastFrozenNanos)) {
             publisherMissingSince.remove(stream.id);
-            end(stream, reports.extent(stream, 0).most(), EndCause.LOST, null);
+            end(stream, reports.extent(stream, 0).highestPosition(), EndCause.LOST, null);
         }
     }
 
@@ -297,7 +297,7 @@ final class StreamEndings {
             }
             channel.link.dropChannel(channel);
         }
-        reports.forget(stream);
+        reports.streamArchived(stream);
         if (stream.endCause == EndCause.CLOSED && stream.rootFloor > 0) {
             stream.recordFinalWatermark(
                     new RecoveryMessage.Acknowledged(stream.id, stream.rootFloor, stream.subscriberCount));
@@ -396,8 +396,8 @@ final class StreamEndings {
      * Records that the child can supply the stream. Returns false for a parent, or if the child was already recorded.
      */
     private boolean addSupplier(StreamState stream, PeerLink link) {
-        stream.sourceLinks.removeIf(number -> !state.links.containsKey(number));
-        return link.isChild() && !stream.sourceLinks.contains(link.number) && stream.sourceLinks.add(link.number);
+        stream.supplierLinks.removeIf(number -> !state.links.containsKey(number));
+        return link.isChild() && !stream.supplierLinks.contains(link.number) && stream.supplierLinks.add(link.number);
     }
 
     private StreamState newStream(StreamId id, TopicState topic) {

@@ -119,7 +119,7 @@ final class StreamState {
     boolean touched;
 
     /** The bytes beyond its minimum window that the stream takes from the shared {@link MemoryBudget}. */
-    long sharedBytes;
+    long sharedBytesUsed;
 
     /** The current window. It grows with {@link #windowUsage}, and can shrink when the node redistributes its memory. */
     long windowBytes;
@@ -156,7 +156,7 @@ final class StreamState {
     long maybeReadUpToSerial;
 
     /** The link numbers of the children from which the archived stream can be requested. */
-    final List<Integer> sourceLinks = new ArrayList<>(0);
+    final List<Integer> supplierLinks = new ArrayList<>(0);
 
     @Nullable
     ArchiveSearch search;
@@ -209,9 +209,9 @@ final class StreamState {
         return Math.max(Math.max(lastKnown().number(), finalPosition.number()), timeline.lastNumber());
     }
 
-    RecoveryMessage.History history(long nowNanos) {
-        timeline.recordPublishedUpTo(lastNumber(), nowNanos);
-        return timeline.toHistoryMessage(id, nowNanos);
+    RecoveryMessage.History history(long elapsedNanos) {
+        timeline.recordPublishedUpTo(lastNumber(), elapsedNanos);
+        return timeline.toHistoryMessage(id, elapsedNanos);
     }
 
     void offerToReaders(LiveState state) {
@@ -278,7 +278,7 @@ final class StreamState {
 
     /** Allows one more immediate announcement to each neighbour, in case it has wrongly refused the stream as lost. */
     void allowReannouncement() {
-        channels.forEach(channel -> channel.reannounced = false);
+        channels.forEach(channel -> channel.immediateRetryUsed = false);
     }
 
     void forEachAnnouncedChild(Consumer<PeerLink> action) {

@@ -123,7 +123,7 @@ final class Upstreams {
      * Returns the best candidate for the upstream, or null if no neighbour qualifies. The criteria are, in order:
      *
      * <ol>
-     *   <li>The neighbour has the lowest {@link #suspicion}.
+     *   <li>The neighbour has the lowest {@link #distrust}.
      *   <li>It has more data than this node, preferably including the next byte that this node needs.
      *   <li>Its log ends at the highest offset.
      *   <li>It is a parent rather than a child.
@@ -141,8 +141,8 @@ final class Upstreams {
     }
 
     private boolean isBetter(Channel one, Channel other) {
-        if (suspicion(one) != suspicion(other)) {
-            return suspicion(one) < suspicion(other);
+        if (distrust(one) != distrust(other)) {
+            return distrust(one) < distrust(other);
         }
         if (dataRank(one) != dataRank(other)) {
             return dataRank(one) > dataRank(other);
@@ -159,7 +159,7 @@ final class Upstreams {
      * received them from this node. For any other neighbour, the result is the number of times that forged bytes were
      * found while it was the upstream. Once the stream has ended, the result is 0 for all neighbours.
      */
-    private static int suspicion(Channel channel) {
+    private static int distrust(Channel channel) {
         if (!channel.stream.rewound || channel.stream.isEnded()) {
             return 0;
         }

@@ -24,7 +24,7 @@ final class DepartureDetector {
     /** Takes effect above 2,000 members. In a larger tree, reports take longer and a false positive costs more. */
     private static final long TIMEOUT_NANOS_PER_MEMBER = TimeUnit.MICROSECONDS.toNanos(1_500);
     /** The longest that an owner can be missing before it counts as departed, and the time for which a root counts as new. */
-    private static final long TIMEOUT_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long MISSING_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
     /** With fewer members, false positives are cheap. */
     private static final int LARGE_GROUP_MEMBERS = 32;
 
@@ -43,7 +43,7 @@ final class DepartureDetector {
     void becameRoot(List<NodeId> present, long nowNanos) {
         ceasedToBeRoot();
         isRoot = true;
-        newRootUntilNanos = nowNanos + TIMEOUT_MAX_NANOS;
+        newRootUntilNanos = nowNanos + MISSING_NANOS_MAX;
         postponedUntilNanos = nowNanos;
         present.forEach(member -> attached(member, nowNanos));
     }
@@ -112,7 +112,7 @@ final class DepartureDetector {
             return TreeProtocol.NEVER;
         }
         long sinceNanos = missingSinceNanos.values().iterator().next();
-        long latestNanos = sinceNanos + TIMEOUT_MAX_NANOS;
+        long latestNanos = sinceNanos + MISSING_NANOS_MAX;
         boolean isHalfMissing = missingSinceNanos.size() >= members.size()
                 && missingSinceNanos.size() + members.size() >= LARGE_GROUP_MEMBERS;
         return isHalfMissing

@@ -68,7 +68,7 @@ public final class QueryRouter {
 
     private final String self;
     private final Collection<Neighbour> neighbours;
-    private final int messageBytesMax;
+    private final int batchBytes;
     private final StateActions actions;
     private final PendingQueries ownQueries;
     private final LinkedHashMap<WaveId, OpenWave> openWaves = new LinkedHashMap<>();
@@ -77,10 +77,10 @@ public final class QueryRouter {
 
     private final LinkedHashSet<Long> endedQueryIds = new LinkedHashSet<>();
 
-    QueryRouter(String self, Collection<Neighbour> neighbours, int messageBytesMax, StateActions actions) {
+    QueryRouter(String self, Collection<Neighbour> neighbours, int batchBytes, StateActions actions) {
         this.self = self;
         this.neighbours = neighbours;
-        this.messageBytesMax = messageBytesMax;
+        this.batchBytes = batchBytes;
         this.actions = actions;
         this.ownQueries = new PendingQueries(actions);
     }
@@ -101,7 +101,7 @@ public final class QueryRouter {
         long endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.max(0, question.atMostMillis()));
         SeenQuery query = findOrAddQuery(question.id(), nowNanos, endNanos);
         if (query == null || question.wave() <= query.lastWave || openWaves.size() >= OPEN_WAVES_MAX) {
-            forward(nowNanos, wave, upstream, List.of(), true);
+            forwardResponses(nowNanos, wave, upstream, List.of(), true);
             return;
         }
         query.lastWave = question.wave();
@@ -236,11 +236,11 @@ public final class QueryRouter {
             openWave.nextForwardNanos = nowNanos + FORWARD_INTERVAL_NANOS;
             List<StateMessage.Answer> gathered = List.copyOf(openWave.gathered);
             openWave.gathered.clear();
-            forward(nowNanos, openWave.wave, openWave.upstream, gathered, last);
+            forwardResponses(nowNanos, openWave.wave, openWave.upstream, gathered, last);
         }
     }
 
-    private void forward(
+    private void forwardResponses(
             long nowNanos,
             WaveId wave,
             @Nullable Neighbour upstream,
@@ -254,7 +254,7 @@ public final class QueryRouter {
         int bytes = 0;
         for (StateMessage.Answer answer : gathered) {
             int more = answer.wireBytes();
-            if (!batch.isEmpty() && bytes + more > messageBytesMax) {
+            if (!batch.isEmpty() && bytes + more > batchBytes) {
                 actions.send(upstream.link, new StateMessage.Answers(wave.id(), wave.number(), batch, false));
                 batch.clear();
                 bytes = 0;

@@ -17,12 +17,12 @@ final class UnverifiedEntries {
 
     void add(Entry entry) {
         Entry replaced = entries.get(entry.key());
-        long more = (long) entry.bytesWithSeal() - (replaced == null ? 0 : replaced.bytesWithSeal());
-        if (bytes + more > BYTES_MAX) {
+        long addedBytes = (long) entry.bytesWithSeal() - (replaced == null ? 0 : replaced.bytesWithSeal());
+        if (bytes + addedBytes > BYTES_MAX) {
             overflowed = true;
         } else {
             entries.put(entry.key(), entry);
-            bytes += more;
+            bytes += addedBytes;
         }
     }
 

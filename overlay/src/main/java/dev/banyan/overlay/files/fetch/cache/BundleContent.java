@@ -69,7 +69,7 @@ public final class BundleContent implements SourceContent {
             if (from < to) {
                 Path file = cache.path(part.key());
                 try (FileChannel channel = FileChannel.open(file)) {
-                    PositionalIo.read(channel, from - start, (int) (to - from), into);
+                    PositionalIo.readFully(channel, from - start, (int) (to - from), into);
                 } catch (IOException e) {
                     onUnusable.run();
                     throw StoreException.of("read", file, e);

@@ -56,7 +56,7 @@ public final class CacheSpace implements StorageArea {
         void evicted(String key);
     }
 
-    private final ContentCache store;
+    private final ContentCache cache;
     private final DiskBudget budget;
     private final Set<User> users = ConcurrentHashMap.newKeySet();
     private final long bytesMax;
@@ -71,9 +71,9 @@ public final class CacheSpace implements StorageArea {
 
     private long listedNanos;
 
-    CacheSpace(ContentCache store, long bytesMax, DiskBudget budget) {
+    CacheSpace(ContentCache cache, long bytesMax, DiskBudget budget) {
         this.budget = budget;
-        this.store = store;
+        this.cache = cache;
         this.bytesMax = bytesMax;
     }
 
@@ -88,12 +88,12 @@ public final class CacheSpace implements StorageArea {
 
     /** Returns the part of the size limit that is not pinned. Does not block. */
     public long unpinnedLimitBytes() {
-        return Math.max(0, bytesMax - store.pins().bytes());
+        return Math.max(0, bytesMax - cache.pins().bytes());
     }
 
     /** Whether the length is within the size limit if the key is pinned, or else within {@link #unpinnedLimitBytes}. Does not block. */
     public boolean fitsLimit(String key, long bytes) {
-        return bytes <= (store.pins().isPinned(store.path(key)) ? bytesMax : unpinnedLimitBytes());
+        return bytes <= (cache.pins().isPinned(cache.path(key)) ? bytesMax : unpinnedLimitBytes());
     }
 
     /** Whether content of this length is within the size limit. */
@@ -109,14 +109,14 @@ public final class CacheSpace implements StorageArea {
      */
     public Optional<String> reserve(String key, String description, long bytes) {
         try {
-            store.createDirectory();
+            cache.createDirectory();
         } catch (IOException e) {
             return Optional.of(
-                    "the cache directory " + store.directory() + " cannot be created (banyan.origin.directory): " + e);
+                    "the cache directory " + cache.directory() + " cannot be created (banyan.origin.directory): " + e);
         }
-        if (!Files.isWritable(store.directory())) {
+        if (!Files.isWritable(cache.directory())) {
             return Optional.of(
-                    "the cache directory " + store.directory() + " is not writable (banyan.origin.directory)");
+                    "the cache directory " + cache.directory() + " is not writable (banyan.origin.directory)");
         }
         if (!fitsLimit(bytes)) {
             return Optional.of(
@@ -126,15 +126,15 @@ public final class CacheSpace implements StorageArea {
             pushedKeys.keySet().removeIf(_ -> pushedKeys.size() >= PUSHED_KEYS_MAX);
             pushedKeys.put(CacheKeys.withoutImage(key), key);
         }
-        Optional<String> refusal = reserveWithinLimit(ContentCache.entryNameOf(store.path(key)), bytes)
-                .or(() -> claim(key, description, bytes));
+        Optional<String> refusal = reserveWithinLimit(ContentCache.entryNameOf(cache.path(key)), bytes)
+                .or(() -> claimDiskSpace(key, description, bytes));
         refusal.ifPresent(_ -> release(key));
         return refusal;
     }
 
     /** Makes room within the size limit for content to be imported, and returns whether it fits. Reserves nothing. */
     synchronized boolean makeRoom(String key, long bytes) {
-        String entryName = ContentCache.entryNameOf(store.path(key));
+        String entryName = ContentCache.entryNameOf(cache.path(key));
         return fitsLimit(bytes)
                 && !reservations.containsKey(entryName)
                 && reserveWithinLimit(entryName, bytes).isEmpty()
@@ -178,8 +178,8 @@ public final class CacheSpace implements StorageArea {
         if (freed < excess) {
             return Optional.of("the cache has no room for " + bytes
                     + " bytes in addition to the content in use"
-                    + (store.pins().bytes() > 0
-                            ? " and " + store.pins().bytes() + " pinned bytes (see 'banyan pin list')"
+                    + (cache.pins().bytes() > 0
+                            ? " and " + cache.pins().bytes() + " pinned bytes (see 'banyan pin list')"
                             : "")
                     + "; raise banyan.origin.limit");
         }
@@ -188,11 +188,11 @@ public final class CacheSpace implements StorageArea {
     }
 
     /** Claims disk space, or returns why it cannot. The transfer that writes the content takes the claim over. */
-    private Optional<String> claim(String key, String description, long bytes) {
-        Path path = store.path(key);
+    private Optional<String> claimDiskSpace(String key, String description, long bytes) {
+        Path path = cache.path(key);
         long writtenBytes = bytes <= SMALL_BYTES
                 ? 0
-                : store.files().stream()
+                : cache.files().stream()
                         .filter(file -> ContentCache.entryNameOf(file).equals(ContentCache.entryNameOf(path)))
                         .mapToLong(file -> file.toFile().length())
                         .max()
@@ -215,7 +215,7 @@ public final class CacheSpace implements StorageArea {
     /** Lists the files that hold content, and deletes the metadata that failed downloads have left. */
     private List<StoredFile> listContentAndRemoveOrphans(Map<String, Long> reserved) {
         Map<Boolean, List<StoredFile>> byMetadata =
-                store.storedFiles().stream().collect(Collectors.partitioningBy(StoredFile::isMetadata));
+                cache.storedFiles().stream().collect(Collectors.partitioningBy(StoredFile::isMetadata));
         List<StoredFile> content = byMetadata.getOrDefault(false, List.of());
         Set<String> names = content.stream()
                 .map(file -> ContentCache.entryNameOf(file.path()))
@@ -226,7 +226,7 @@ public final class CacheSpace implements StorageArea {
             if (!names.contains(entryName)
                     && !reserved.containsKey(entryName)
                     && file.used().toInstant().isBefore(orphanCutoff)) {
-                store.remove(file.path());
+                cache.remove(file.path());
             }
         }
         return content;
@@ -234,20 +234,20 @@ public final class CacheSpace implements StorageArea {
 
     private boolean isExemptFromEviction(Path file) {
         return reservations.containsKey(ContentCache.entryNameOf(file))
-                || store.pins().isPinned(file)
+                || cache.pins().isPinned(file)
                 || users.stream().anyMatch(user -> user.isInUse(file));
     }
 
     private boolean evict(Path file) {
         Optional<CacheLabels.Label> label = CacheLabels.read(file);
-        boolean isGone = !isExemptFromEviction(file) && store.remove(file);
+        boolean isGone = !isExemptFromEviction(file) && cache.remove(file);
         label.filter(_ -> isGone).ifPresent(known -> users.forEach(user -> user.evicted(known.key())));
         return isGone;
     }
 
     @Override
     public List<StoredItem> items() {
-        Map<String, List<StoredFile>> entries = store.storedFiles().stream()
+        Map<String, List<StoredFile>> entries = cache.storedFiles().stream()
                 .collect(Collectors.groupingBy(file -> ContentCache.entryNameOf(file.path())));
         return entries.values().stream().map(this::item).toList();
     }
@@ -269,13 +269,13 @@ public final class CacheSpace implements StorageArea {
     @Override
     public List<Path> withDigest(String hex) {
         return List.of(
-                store.path(Digests.KEY_PREFIX + hex),
-                store.path(pushedKeys.getOrDefault(Digests.KEY_PREFIX + hex, Digests.KEY_PREFIX + hex)));
+                cache.path(Digests.KEY_PREFIX + hex),
+                cache.path(pushedKeys.getOrDefault(Digests.KEY_PREFIX + hex, Digests.KEY_PREFIX + hex)));
     }
 
     @Override
     public List<Path> withLength(Set<Long> lengths) {
-        return ContentIndex.list(store.directory(), ContentIndex.DIRECTORY_ENTRIES_MAX).stream()
+        return ContentIndex.list(cache.directory(), ContentIndex.DIRECTORY_ENTRIES_MAX).stream()
                 .filter(file -> !String.valueOf(file.getFileName()).startsWith(".")
                         && lengths.contains(file.toFile().length()))
                 .toList();
@@ -283,7 +283,7 @@ public final class CacheSpace implements StorageArea {
 
     /** Ends a reservation; the content then counts with its size on disk. Never blocks. */
     public void release(String key) {
-        reservations.remove(ContentCache.entryNameOf(store.path(key)));
-        budget.release(store.path(key));
+        reservations.remove(ContentCache.entryNameOf(cache.path(key)));
+        budget.release(cache.path(key));
     }
 }

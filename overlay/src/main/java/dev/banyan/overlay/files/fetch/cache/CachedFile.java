@@ -21,13 +21,13 @@ public final class CachedFile implements SourceContent, AutoCloseable {
 
     private final Path path;
     private final VerifiedFile verifiedFile;
-    private final Consumer<StoreException> evict;
+    private final Consumer<StoreException> onUnusable;
 
     /** Takes ownership of the file. */
-    CachedFile(Path path, VerifiedFile verifiedFile, Consumer<StoreException> evict) {
+    CachedFile(Path path, VerifiedFile verifiedFile, Consumer<StoreException> onUnusable) {
         this.path = path;
         this.verifiedFile = verifiedFile;
-        this.evict = evict;
+        this.onUnusable = onUnusable;
     }
 
     public VerifiedFile verifiedFile() {
@@ -39,7 +39,7 @@ public final class CachedFile implements SourceContent, AutoCloseable {
         if (failure.getCause() instanceof ClosedChannelException) {
             return false;
         }
-        evict.accept(failure);
+        onUnusable.accept(failure);
         return true;
     }
 

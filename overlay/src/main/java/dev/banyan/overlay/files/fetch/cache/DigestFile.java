@@ -104,7 +104,7 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
         FileChannel channel = FileChannel.open(path);
         try {
             ByteBuf header = Unpooled.wrappedBuffer(new byte[HEADER_BYTES]).clear();
-            PositionalIo.read(channel, 0, HEADER_BYTES, header);
+            PositionalIo.readFully(channel, 0, HEADER_BYTES, header);
             boolean isKnown = header.readInt() == MAGIC && header.readInt() == FORMAT;
             int chunkBytes = header.readInt();
             if (!isKnown

@@ -18,7 +18,7 @@ record FileRegion(Path path, FileChannel channel, long offset, Closeable resourc
     @Override
     public void read(long position, int length, ByteBuf into) throws StoreException {
         try {
-            PositionalIo.read(channel, offset + position, length, into);
+            PositionalIo.readFully(channel, offset + position, length, into);
         } catch (IOException e) {
             throw StoreException.of("read", path, e);
         }

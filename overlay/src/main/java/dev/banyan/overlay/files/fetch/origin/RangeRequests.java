@@ -94,26 +94,27 @@ final class RangeRequests {
 
     /** Returns a response that has the first byte of the span; empty if the origin sends something else. */
     private Optional<OriginResponse> requestSpan(Span span) throws OriginException {
-        Optional<OriginResponse> response = trySendTo(lastRedirectTarget, span);
+        Optional<OriginResponse> response = tryRedirectTarget(lastRedirectTarget, span);
         if (response.isPresent()) {
             return response;
         }
         OriginRequest request = content.request();
         try {
-            response = send(new OriginContent.Target(request, routes.routeForClientUrl(request.url())), span);
+            response = sendAndCheckResponse(
+                    new OriginContent.Target(request, routes.routeForClientUrl(request.url())), span);
         } catch (OriginException e) {
             if (e.isTimeout() || ResponseHead.isTransient(e.status())) {
                 throw e;
             }
-            return Optional.of(trySendTo(content.target(), span).orElseThrow(() -> e));
+            return Optional.of(tryRedirectTarget(content.target(), span).orElseThrow(() -> e));
         }
-        return response.isPresent() ? response : trySendTo(content.target(), span);
+        return response.isPresent() ? response : tryRedirectTarget(content.target(), span);
     }
 
-    private Optional<OriginResponse> trySendTo(Optional<OriginContent.Target> target, Span span)
+    private Optional<OriginResponse> tryRedirectTarget(Optional<OriginContent.Target> target, Span span)
             throws OriginException {
         try {
-            return target.isPresent() ? send(target.get(), span) : Optional.empty();
+            return target.isPresent() ? sendAndCheckResponse(target.get(), span) : Optional.empty();
         } catch (OriginException e) {
             if (e.isOutage()) {
                 throw e;
@@ -123,7 +124,8 @@ final class RangeRequests {
         }
     }
 
-    private Optional<OriginResponse> send(OriginContent.Target target, Span span) throws OriginException {
+    private Optional<OriginResponse> sendAndCheckResponse(OriginContent.Target target, Span span)
+            throws OriginException {
         Map<String, String> headers = new TreeMap<>(
                 span.bytes().isPresent()
                         ? SharingRules.rangeHeaders(
@@ -144,7 +146,7 @@ final class RangeRequests {
         if (isPartial && !expected.isSameAs(found) && headers.containsKey("If-Range")) {
             // With If-Range, a 206 may omit the fields that identify the version (RFC 9110, 15.3.7). Retry without it.
             sendsIfRange = false;
-            return send(target, span);
+            return sendAndCheckResponse(target, span);
         }
         if (isPartial || head.isWhole() || head.status() == ResponseHead.RANGE_NOT_SATISFIABLE) {
             return Optional.empty();

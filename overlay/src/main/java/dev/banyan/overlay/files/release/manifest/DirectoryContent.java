@@ -145,7 +145,7 @@ public final class DirectoryContent implements SourceContent {
         }
         int bytesFromManifest = (int) Math.max(0, Math.min(length, manifestBytes - position));
         try {
-            PositionalIo.read(manifest, position, bytesFromManifest, into);
+            PositionalIo.readFully(manifest, position, bytesFromManifest, into);
             index.forEachPiece(
                     position + bytesFromManifest - manifestBytes,
                     length - bytesFromManifest,

@@ -29,7 +29,7 @@ public final class ManifestReader {
 
         /** Returns an instance that reads a file without changing the position of its channel. */
         static Bytes of(FileChannel file) {
-            return (position, length, into) -> PositionalIo.read(file, position, length, into);
+            return (position, length, into) -> PositionalIo.readFully(file, position, length, into);
         }
     }
 

@@ -40,16 +40,16 @@ public final class ManifestWriter {
     public void add(ManifestEntry entry) throws IOException {
         int prefixLength = entryCount % BLOCK_ENTRIES == 0 ? 0 : commonPrefixLength(previousPath, entry.path());
         buffer.writeByte(entry.kind().code);
-        writeNumber(prefixLength);
+        writeVarint(prefixLength);
         writeText(entry.path().substring(prefixLength));
-        writeNumber(entry.mode() + 1);
+        writeVarint(entry.mode() + 1);
         Instant modified = entry.modified();
         long seconds = modified.getEpochSecond();
-        writeNumber((seconds << 1) ^ (seconds >> (Long.SIZE - 1)));
-        writeNumber(modified.getNano());
+        writeVarint((seconds << 1) ^ (seconds >> (Long.SIZE - 1)));
+        writeVarint(modified.getNano());
         switch (entry.kind()) {
             case DIRECTORY -> {}
-            case FILE -> writeNumber(entry.sizeBytes());
+            case FILE -> writeVarint(entry.sizeBytes());
             case SYMBOLIC_LINK, HARD_LINK -> writeText(entry.target());
         }
         writeText(entry.owner());
@@ -71,11 +71,11 @@ public final class ManifestWriter {
     }
 
     private void writeText(String raw) {
-        writeNumber(raw.length());
+        writeVarint(raw.length());
         buffer.writeCharSequence(raw, StandardCharsets.ISO_8859_1);
     }
 
-    private void writeNumber(long value) {
+    private void writeVarint(long value) {
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             buffer.writeByte((int) ((rest & 0x7F) | 0x80));

@@ -49,11 +49,11 @@ final class IncomingContentHasher {
         for (int chunk = (int) (position / header.chunkBytes());
                 rest.isReadable() && rest.readableBytes() >= header.chunkLength(chunk);
                 chunk++) {
-            hash(chunk, rest.readSlice(header.chunkLength(chunk)));
+            hashOrBuffer(chunk, rest.readSlice(header.chunkLength(chunk)));
         }
     }
 
-    private void hash(int chunk, ByteBuf bytes) throws IOException {
+    private void hashOrBuffer(int chunk, ByteBuf bytes) throws IOException {
         if (!hashLock.tryLock()) {
             if (!bufferChunk(chunk, bytes)) {
                 return;

@@ -47,7 +47,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /** Lets a supply store its version only with this content ID; empty allows any. Call before the transfer runs. */
-    public void requireContentId(Optional<String> contentId) {
+    public void setRequiredContentId(Optional<String> contentId) {
         requiredContentId = contentId;
     }
 
@@ -69,7 +69,7 @@ public final class ReceiveCompletion implements Activation.Listener {
 
     /** Records that this member no longer offers the transfer to others. */
     public void offerEnded() {
-        Optional.ofNullable(delivery).ifPresent(ReceivedFiles.Delivery::ended);
+        Optional.ofNullable(delivery).ifPresent(ReceivedFiles.Delivery::offerEnded);
     }
 
     private Optional<ReceivedFiles.Delivery> repeatedFileDelivery() {
@@ -86,7 +86,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         if (header.kind().isDirectory() || repeatedFileDelivery().isPresent()) {
             return;
         }
-        requireNotDeployed(target);
+        requireNotReserved(target);
         prepareCommit(target, staged, "", isContentUnchanged);
         ReceivedFiles.Delivery fileDelivery = delivery;
         if (fileDelivery != null && pendingHook != null) {
@@ -97,7 +97,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     @Override
     public void activating(Activation upcoming) throws StoreException {
         if (upcoming.change() != Activation.Change.REPEAT) {
-            requireNotDeployed(upcoming.target());
+            requireNotReserved(upcoming.target());
         }
         prepareCommit(
                 upcoming.target(), upcoming.files(), upcoming.version(), upcoming.change() != Activation.Change.SWITCH);
@@ -105,7 +105,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /** Throws if the target is among the {@link Reservations}, which may have changed since the announcement. */
-    private void requireNotDeployed(Path target) throws StoreException {
+    private void requireNotReserved(Path target) throws StoreException {
         Optional<String> refusal =
                 reservations.refusal(target.resolveSibling(""), String.valueOf(target.getFileName()));
         if (refusal.isPresent()) {

@@ -232,7 +232,7 @@ public final class ReceivedDirectories implements DirectoryStore {
             return Optional.empty();
         }
         return Optional.of(known.get().open(opener, () -> {
-            activator.releaseStoredCopy(known.get());
+            activator.activateStoredCopy(known.get());
             pruning.schedule(versions);
         }));
     }
@@ -274,8 +274,9 @@ public final class ReceivedDirectories implements DirectoryStore {
         FileAdoption adoption = new FileAdoption(header, activator.versions(), budget.index(), verifiedOciLayout);
         IncomingDirectory.Committer committer = (holder, index, withOwners, content) -> {
             VersionMetadata metadata = VersionMetadata.of(header, content, index.entryCount(), withOwners);
-            StoredVersion version =
-                    isRelease(header) ? activator.release(holder, metadata) : activator.store(holder, metadata);
+            StoredVersion version = isRelease(header)
+                    ? activator.storeAndActivate(holder, metadata)
+                    : activator.store(holder, metadata);
             pruning.schedule(activator.versions());
             return DirectoryContent.ofValidated(
                             version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener)

@@ -44,7 +44,7 @@ public final class ReceivedFiles {
 
     // Guarded by the lock of this object, which is never held during disk work.
     private final FileOrder order;
-    private final Map<FileOrder.Key, HookRun> hooks = new HashMap<>();
+    private final Map<FileOrder.Key, HookRun> hookRuns = new HashMap<>();
     /** The superseded transfers whose outcome has not been written yet; a subset of those that have an outcome. */
     private final Set<FileOrder.Key> unwritten = new HashSet<>();
 
@@ -67,7 +67,7 @@ public final class ReceivedFiles {
         this.order = new FileOrder(outcomesMax);
         for (StoredOutcome storedOutcome : outcomeStore.map(OutcomeStore::load).orElse(List.of())) {
             order.record(storedOutcome.key(), storedOutcome.outcome());
-            Optional.ofNullable(storedOutcome.hook()).ifPresent(run -> hooks.put(storedOutcome.key(), run));
+            Optional.ofNullable(storedOutcome.hook()).ifPresent(run -> hookRuns.put(storedOutcome.key(), run));
             lastOutcomeNumber = storedOutcome.number();
         }
     }
@@ -77,7 +77,7 @@ public final class ReceivedFiles {
         return clock;
     }
 
-    /** Records that a file is offered to this member, until {@link Delivery#ended}. Does not block. */
+    /** Records that a file is offered to this member, until {@link Delivery#offerEnded}. Does not block. */
     public Delivery announced(String group, Path directory, TransferHeader header) {
         // The file name is not validated yet, so append it as text instead of resolving it as a path.
         FileOrder.Key key = new FileOrder.Key(
@@ -105,7 +105,7 @@ public final class ReceivedFiles {
         List<FileOrder.Key> evicted;
         synchronized (this) {
             evicted = order.evict();
-            evicted.forEach(hooks::remove);
+            evicted.forEach(hookRuns::remove);
             evicted.forEach(unwritten::remove);
         }
         outcomeStore.ifPresent(store -> evicted.forEach(store::delete));
@@ -133,7 +133,7 @@ public final class ReceivedFiles {
                         key.target(),
                         outcome.supersededBy(),
                         outcome.fingerprint(),
-                        hooks.get(key)));
+                        hookRuns.get(key)));
     }
 
     /** The size, modification time and permissions of a regular file; empty for anything else. */
@@ -183,7 +183,7 @@ public final class ReceivedFiles {
                 synchronized (ReceivedFiles.this) {
                     order.record(key, finished);
                     if (hookDue) {
-                        hooks.put(key, HookRun.IN_PROGRESS);
+                        hookRuns.put(key, HookRun.IN_PROGRESS);
                     }
                 }
                 storeAndEvict(key);
@@ -230,7 +230,7 @@ public final class ReceivedFiles {
         /** The last known state of the file's hook; empty if none was due. */
         public Optional<HookRun> hook() {
             synchronized (ReceivedFiles.this) {
-                return Optional.ofNullable(hooks.get(key));
+                return Optional.ofNullable(hookRuns.get(key));
             }
         }
 
@@ -238,7 +238,7 @@ public final class ReceivedFiles {
         public void hookEnded(HookRun run) {
             HookRun before;
             synchronized (ReceivedFiles.this) {
-                before = hooks.replace(key, run);
+                before = hookRuns.replace(key, run);
             }
             if (!run.equals(before)) {
                 write(key);
@@ -246,7 +246,7 @@ public final class ReceivedFiles {
         }
 
         /** Records that the transfer is no longer on offer. Does not block. */
-        public void ended() {
+        public void offerEnded() {
             synchronized (ReceivedFiles.this) {
                 // A repeated call must not end a new offer of the same transfer.
                 if (!hasEnded.getAndSet(true)) {

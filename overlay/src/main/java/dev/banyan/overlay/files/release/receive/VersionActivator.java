@@ -77,7 +77,7 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
     }
 
     /** Stores a copy that has just arrived, and makes it current. Throws for a repeat or a superseded release. */
-    StoredVersion release(Path copyDirectory, VersionMetadata metadata) throws IOException {
+    StoredVersion storeAndActivate(Path copyDirectory, VersionMetadata metadata) throws IOException {
         versions.computeMissingContentIds(metadata.version());
         synchronized (versions.lock()) {
             versions.requireNameUsable();
@@ -95,7 +95,7 @@ record VersionActivator(Versions versions, TransferHeader header, Activation.Lis
     }
 
     /** Activates a stored copy that the caller has found identical to what was sent. A repeat is only reported. */
-    void releaseStoredCopy(StoredVersion stored) throws IOException {
+    void activateStoredCopy(StoredVersion stored) throws IOException {
         if (isRepeat(versions.history())) {
             reportRepeat();
             return;

@@ -56,7 +56,7 @@ public record SentDirectory(
                         StoreException.Kind.IO,
                         "cannot send '" + directory + "': name a directory; is a variable unset?");
             }
-            StateDirectoryCheck.requireOutside(root);
+            StateDirectoryCheck.requireNotPrivateState(root);
             IgnoreRules rules = IgnoreRules.of(root, exclude, include);
             SentModes modes = new SentModes(executable);
             DirectoryScan.Result scan = DirectoryScan.of(root, rules, withOwners, modes, manifest);
@@ -88,7 +88,7 @@ public record SentDirectory(
         try {
             // Opened only for the error message about a missing, unreadable or irregular file.
             SourceFile.open(file, FileOpener.SYSTEM).close();
-            StateDirectoryCheck.requireOutside(file);
+            StateDirectoryCheck.requireNotPrivateState(file);
             Path real = file.toRealPath();
             SentModes modes = new SentModes(executable);
             DirectoryScan.Result scan = DirectoryScan.ofFile(real, withOwners, modes, manifest);

@@ -22,7 +22,7 @@ public record SentFile(SourceFile content, List<String> notes) {
     public static SentFile open(Path file, List<String> executablePatterns) throws StoreException {
         SourceFile content = SourceFile.open(file, FileOpener.SYSTEM);
         try {
-            StateDirectoryCheck.requireOutside(file);
+            StateDirectoryCheck.requireNotPrivateState(file);
             SentModes modes = new SentModes(executablePatterns);
             int mode = modes.ofFile(file, RawNames.of(file), content.metadata().mode());
             // A non-executable file keeps its mode. If this system has no POSIX modes, each recipient's umask decides.

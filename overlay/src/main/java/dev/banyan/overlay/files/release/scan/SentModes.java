@@ -107,12 +107,12 @@ final class SentModes {
     }
 
     /** Ends the scan, and returns its warnings. Fails if a pattern has matched no file. */
-    List<String> finish(Path sentDirectory) throws StoreException {
+    List<String> finish(Path sentPath) throws StoreException {
         if (!unmatchedGlobs.isEmpty()) {
             String glob = unmatchedGlobs.iterator().next();
             throw new StoreException(
                     StoreException.Kind.IO,
-                    "cannot send " + sentDirectory + ": --executable '" + glob + "' matches no file that is sent; "
+                    "cannot send " + sentPath + ": --executable '" + glob + "' matches no file that is sent; "
                             + (glob.contains("\\")
                                     ? "separate directories with '/'"
                                     : "patterns are case-sensitive and relative to the directory"));

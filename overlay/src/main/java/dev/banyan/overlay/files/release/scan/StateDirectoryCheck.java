@@ -29,7 +29,7 @@ final class StateDirectoryCheck {
     }
 
     /** Fails if the path leads to a node's keys, tokens or stored messages. */
-    static void requireOutside(Path path) throws IOException {
+    static void requireNotPrivateState(Path path) throws IOException {
         for (Path at = path.toRealPath(); at.getParent() != null; at = at.getParent()) {
             if (PRIVATE_ENTRIES.contains(String.valueOf(at.getFileName())) && isStateDirectory(at.getParent())) {
                 throw refusal(path, "it is part of " + at.getParent() + ",", "");

@@ -32,14 +32,14 @@ public final class Integrity {
     private final FileOpener opener;
     private final ContentId computedId = new ContentId();
     /** False if only metadata can be compared: the version has no content ID, or a file's mode denies reading. */
-    private boolean comparesDigest;
+    private boolean comparesContentId;
     /** The first file with a new modification time; the likely cause of a different content ID. */
     private Optional<String> firstFileWithNewTime = Optional.empty();
 
     private Integrity(StoredVersion version, FileOpener opener) {
         this.version = version;
         this.opener = opener;
-        this.comparesDigest = version.metadata().id().isExact();
+        this.comparesContentId = version.metadata().id().isExact();
     }
 
     /** Describes the first modification found; empty if the version is intact. Reads all its files. */
@@ -108,11 +108,11 @@ public final class Integrity {
             } catch (NoSuchFileException e) {
                 return Optional.of(entry.displayPath() + " is missing");
             } catch (AccessDeniedException e) {
-                comparesDigest = false;
+                comparesContentId = false;
             }
         }
         Optional<String> suspect = firstFileWithNewTime.map(file -> file + " was modified");
-        if (!comparesDigest) {
+        if (!comparesContentId) {
             return suspect;
         }
         return computedId.finish().equals(version.metadata().content())
@@ -142,7 +142,7 @@ public final class Integrity {
                 && !DirectoryContent.isSameModificationTime(entry.modified(), status.modified())) {
             firstFileWithNewTime = Optional.of(entry.displayPath());
         }
-        if (comparesDigest && entry.sizeBytes() > 0) {
+        if (comparesContentId && entry.sizeBytes() > 0) {
             try (FileChannel file = opener.openNoFollow(path)) {
                 computedId.add(ManifestReader.Bytes.of(file), 0, entry.sizeBytes());
             }

@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
  *
  * @param clock a wall clock, because it is compared with file times
  * @param disk runs the deletions; may reject a task
- * @param discarded {@code banyan.storage.discard}: files that were added to a version are saved before the version is
+ * @param discardedNames {@code banyan.storage.discard}: files that were added to a version are saved before the version is
  *     deleted, unless they have one of these names
  */
-public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String> discarded) {
+public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String> discardedNames) {
     private static final Logger LOG = LoggerFactory.getLogger(Pruning.class);
     /** The later pruning runs this long after the end of the grace period for which a replaced version is kept. */
     private static final Duration SLACK = Duration.ofSeconds(5);
@@ -54,7 +54,7 @@ public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String
 
     private void run(Versions versions) {
         try {
-            if (!versions.prune(clock.instant(), pins, discarded) && IN_USE.add(versions.target())) {
+            if (!versions.prune(clock.instant(), pins, discardedNames) && IN_USE.add(versions.target())) {
                 afterGracePeriod(() -> {
                     IN_USE.remove(versions.target());
                     disk.execute(() -> run(versions));

@@ -161,7 +161,7 @@ public record SharedPaths(Path versionDirectory) {
         List<String> before = linkedPaths();
         for (String path : before) {
             if (!paths.contains(path)) {
-                unlink(Path.of(path), storage);
+                restoreOriginal(Path.of(path), storage);
             }
         }
         // Check before writing the list: a listed path with an invalid parent could not be restored, so all later calls
@@ -174,7 +174,7 @@ public record SharedPaths(Path versionDirectory) {
             Path relative = Path.of(path);
             Path inVersion = createParents(Versions.filesIn(versionDirectory), relative);
             if (isProvisional && running.isPresent() && shared.hasUnsharedData(relative, running.get())) {
-                unlink(relative, storage);
+                restoreOriginal(relative, storage);
                 replaceWithLink(inVersion, relative, running.get().files());
                 continue;
             }
@@ -224,7 +224,7 @@ public record SharedPaths(Path versionDirectory) {
         });
     }
 
-    private void unlink(Path relative, Path storage) throws IOException {
+    private void restoreOriginal(Path relative, Path storage) throws IOException {
         Path inVersion = createParents(Versions.filesIn(versionDirectory), relative);
         Path shipped = versionDirectory.resolve(SHIPPED).resolve(relative);
         withWritableParent(inVersion, () -> {

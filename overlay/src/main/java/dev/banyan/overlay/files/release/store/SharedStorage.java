@@ -144,7 +144,7 @@ public final class SharedStorage {
     }
 
     /** Copies to the storage the files that the application wrote while the path was not shared, as after a rollback. Follows no link. */
-    private void merge(Path versionRoot, Path relative, Path to, Set<Path> ignored) throws IOException {
+    private void merge(Path versionRoot, Path relative, Path to, Set<Path> skipped) throws IOException {
         Path from = versionRoot.resolve(relative);
         boolean isDirectory = Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS);
         if (isDirectory && !Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
@@ -153,10 +153,10 @@ public final class SharedStorage {
         if (isDirectory && Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
             try (DirectoryStream<Path> children = Files.newDirectoryStream(from)) {
                 for (Path child : children) {
-                    merge(versionRoot, relative.resolve(child.getFileName()), to.resolve(child.getFileName()), ignored);
+                    merge(versionRoot, relative.resolve(child.getFileName()), to.resolve(child.getFileName()), skipped);
                 }
             }
-        } else if (!ignored.contains(relative)) {
+        } else if (!skipped.contains(relative)) {
             if (!Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
                 copyAtomically(from, to);
             } else if (!Files.isSymbolicLink(from)) {

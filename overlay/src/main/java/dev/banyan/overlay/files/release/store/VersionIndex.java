@@ -27,7 +27,7 @@ final class VersionIndex {
 
     private static final int FILES_PER_VERSION_MAX = 10_000;
 
-    private record Key(Path directory, String versionId) {}
+    private record Key(Path directory, String manifestDigest) {}
 
     private record IndexedFile(Path path, long bytes, Optional<String> digest) {}
 

@@ -39,14 +39,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class VersionLayout {
     /** The name prefix of the temporary link that is renamed to NAME in order to activate a version. */
-    static final String NEXT = "next";
+    static final String NEXT_LINK_PREFIX = "next";
 
     private static final Logger LOG = LoggerFactory.getLogger(VersionLayout.class);
-    private static final Pattern NEXT_LINK = Pattern.compile(NEXT + "(\\.\\d+)?");
-    private static final String STATE = "banyan-state";
-    private static final String DEPLOYMENT = "banyan-deployment";
+    private static final Pattern NEXT_LINK = Pattern.compile(NEXT_LINK_PREFIX + "(\\.\\d+)?");
+    private static final String STATE_FILE = "banyan-state";
+    private static final String DEPLOYMENT_FILE = "banyan-deployment";
     private static final Pattern ANY_BUT_TEMPORARY_STATE_FILE =
-            Pattern.compile("(?!" + Pattern.quote(STATE + AtomicFile.TEMPORARY_SUFFIX) + "$).*", Pattern.DOTALL);
+            Pattern.compile("(?!" + Pattern.quote(STATE_FILE + AtomicFile.TEMPORARY_SUFFIX) + "$).*", Pattern.DOTALL);
 
     private final Path target;
     private final Path visible;
@@ -99,7 +99,7 @@ public final class VersionLayout {
     }
 
     private static boolean hasStateFile(Path directory) {
-        return isDirectory(directory) && Files.exists(directory.resolve(STATE), LinkOption.NOFOLLOW_LINKS);
+        return isDirectory(directory) && Files.exists(directory.resolve(STATE_FILE), LinkOption.NOFOLLOW_LINKS);
     }
 
     /** The versions directories that exist and belong to Banyan. */
@@ -134,7 +134,7 @@ public final class VersionLayout {
             createOpenToAll(directory);
         }
         if (!hasStateFile(directory)) {
-            JsonFile.write(directory.resolve(STATE), readState());
+            JsonFile.write(directory.resolve(STATE_FILE), readState());
         }
         return directory;
     }
@@ -154,9 +154,9 @@ public final class VersionLayout {
         for (Path directory : directories()) {
             if (hasStateFile(directory)) {
                 try {
-                    return JsonFile.read(directory.resolve(STATE), State.class, State.FORMAT);
+                    return JsonFile.read(directory.resolve(STATE_FILE), State.class, State.FORMAT);
                 } catch (IOException e) {
-                    LOG.warn("ignoring {}: {}", directory.resolve(STATE), e.toString());
+                    LOG.warn("ignoring {}: {}", directory.resolve(STATE_FILE), e.toString());
                 }
             }
         }
@@ -164,12 +164,12 @@ public final class VersionLayout {
     }
 
     void writeState(State state, FileOpener opener) throws IOException {
-        JsonFile.write(createVersionsDirectory().resolve(STATE), state, opener);
+        JsonFile.write(createVersionsDirectory().resolve(STATE_FILE), state, opener);
     }
 
     /** The path of the name's {@code DeploymentFile}. The file need not exist. */
     public Path deploymentFile() throws IOException {
-        return directoryForNewVersions().resolve(DEPLOYMENT);
+        return directoryForNewVersions().resolve(DEPLOYMENT_FILE);
     }
 
     /** The entries of the versions directories whose file names match the pattern. */
@@ -210,8 +210,8 @@ public final class VersionLayout {
                     Files.delete(link);
                 }
             }
-            if (withState && !Files.exists(directory.resolve(DEPLOYMENT))) {
-                Files.deleteIfExists(directory.resolve(STATE));
+            if (withState && !Files.exists(directory.resolve(DEPLOYMENT_FILE))) {
+                Files.deleteIfExists(directory.resolve(STATE_FILE));
             }
             try {
                 Files.deleteIfExists(directory);

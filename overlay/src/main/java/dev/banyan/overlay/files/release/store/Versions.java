@@ -312,7 +312,7 @@ public final class Versions {
         }
         // The temporary link is named by version, because nodes that share the receive directory may activate versions
         // concurrently.
-        Path link = parent.resolve(VersionLayout.NEXT + "." + version.number());
+        Path link = parent.resolve(VersionLayout.NEXT_LINK_PREFIX + "." + version.number());
         Path receiveDirectory = parent.resolve("..").normalize();
         AtomicFile.at(target, opener).replaceWithLink(receiveDirectory.relativize(version.linkTarget()), link);
         ReservedVersions.remove(version);
@@ -447,7 +447,7 @@ public final class Versions {
             LOG.info("evicting version {} of {}", version.asVersion().id().shortText(), target);
             markForDeletion(version.directory());
         }
-        deleteMarked(pruning.discarded());
+        deleteMarked(pruning.discardedNames());
         Path marked = version.directory().resolveSibling(version.number() + REMOVED_SUFFIX);
         if (Files.exists(version.directory()) || Files.exists(marked)) {
             throw new IOException("files remain; the node's log has the cause");

@@ -54,16 +54,16 @@ public final class MailPool<M> {
     /** A dial that has waited this long to start is dropped, because its messages are obsolete. */
     private static final long DIAL_WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long DIAL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long DIAL_QUEUE_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A link that has received this many messages is in regular use, and is evicted only if no other link can be. */
     private static final int REGULAR_USE_MESSAGES = 8;
 
     /** A link that was used within this time is not evicted, because a response may be on its way. */
-    private static final long IN_USE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long EVICTION_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A link in regular use is not evicted to make room for an inbound link if it was used within this time. */
-    private static final long IN_REGULAR_USE_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long LONG_EVICTION_GRACE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     /** The pool's entry for one link in any state, including a link that waits for its dial to start. */
     private final class Slot {
@@ -107,7 +107,7 @@ public final class MailPool<M> {
 
     private int lastNumber;
     private long nextIdleCheckNanos = TreeProtocol.NEVER;
-    private long nextDialRetryNanos = TreeProtocol.NEVER;
+    private long nextDialQueueCheckNanos = TreeProtocol.NEVER;
 
     /** @param limit maximum number of links, including those being dialled; at least 1 */
     public MailPool(int limit, RandomGenerator random, Actions<M> actions) {
@@ -167,7 +167,7 @@ public final class MailPool<M> {
             Slot next = waitingToDial.element();
             if (nowNanos - next.lastUsedNanos > DIAL_WAIT_MAX_NANOS) {
                 forget(waitingToDial.remove());
-            } else if (recentDials(nowNanos) < DIALS_MAX && makeRoom(nowNanos, limit, IN_USE_NANOS)) {
+            } else if (recentDials(nowNanos) < DIALS_MAX && makeRoom(nowNanos, limit, EVICTION_GRACE_NANOS)) {
                 waitingToDial.remove();
                 next.lastUsedNanos = nowNanos;
                 slots.put(next.number, next);
@@ -176,7 +176,7 @@ public final class MailPool<M> {
                 break;
             }
         }
-        nextDialRetryNanos = waitingToDial.isEmpty() ? TreeProtocol.NEVER : nowNanos + DIAL_RETRY_NANOS;
+        nextDialQueueCheckNanos = waitingToDial.isEmpty() ? TreeProtocol.NEVER : nowNanos + DIAL_QUEUE_CHECK_NANOS;
     }
 
     private long recentDials(long nowNanos) {
@@ -187,12 +187,12 @@ public final class MailPool<M> {
     }
 
     /** Evicts unused links until the pool has fewer than {@code linksMax} links. Returns false if too few can be evicted. */
-    private boolean makeRoom(long nowNanos, int linksMax, long regularInUseNanos) {
+    private boolean makeRoom(long nowNanos, int linksMax, long regularLinkGraceNanos) {
         while (slots.size() >= linksMax) {
             Slot victim = null;
             for (Slot slot : slots.values()) {
-                boolean unused =
-                        nowNanos - slot.lastUsedNanos >= (isInRegularUse(slot) ? regularInUseNanos : IN_USE_NANOS);
+                boolean unused = nowNanos - slot.lastUsedNanos
+                        >= (isInRegularUse(slot) ? regularLinkGraceNanos : EVICTION_GRACE_NANOS);
                 if (slot.open && unused && (victim == null || isLessUseful(slot, victim))) {
                     victim = slot;
                 }
@@ -225,7 +225,7 @@ public final class MailPool<M> {
         if (existing != null && existing.open && isEarlierIncarnation(existing.peer, peer)) {
             close(existing, "the peer has restarted");
         }
-        if (!makeRoom(nowNanos, Math.max(limit - OUTBOUND_RESERVE, (limit + 1) / 2), IN_REGULAR_USE_NANOS)) {
+        if (!makeRoom(nowNanos, Math.max(limit - OUTBOUND_RESERVE, (limit + 1) / 2), LONG_EVICTION_GRACE_NANOS)) {
             return OptionalInt.empty();
         }
         Slot slot = new Slot(nowNanos, Route.to(peer), "", peer);
@@ -319,7 +319,7 @@ public final class MailPool<M> {
 
     /** Returns the time at which the next {@link #tick} is due, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
-        return Math.min(nextIdleCheckNanos, nextDialRetryNanos);
+        return Math.min(nextIdleCheckNanos, nextDialQueueCheckNanos);
     }
 
     /** Closes idle links, and starts the dials that can start now. */

@@ -125,7 +125,7 @@ final class ClusterSearch {
             foundCluster();
         } else {
             probes.probe(nowNanos, candidates);
-            if (!wasMember && isUnreachableFrom(candidates)) {
+            if (!wasMember && advertisesLoopbackToRemotePeer(candidates)) {
                 warn("is looking for its cluster at " + abbreviated(candidates) + ", but " + loopbackAdvice());
             }
         }
@@ -179,7 +179,7 @@ final class ClusterSearch {
             memberRespondedNanos = nowNanos;
             clusterless.remove(address);
             if (searching) {
-                joinAt(nowNanos, address);
+                joinIfDue(nowNanos, address);
             }
         } else if (candidateSet.contains(address)) {
             if (isResponse) {
@@ -204,7 +204,7 @@ final class ClusterSearch {
     }
 
     /** Requests a join. Until a target times out, other addresses are ignored, as the former cluster responds too. */
-    private void joinAt(long nowNanos, String address) {
+    private void joinIfDue(long nowNanos, String address) {
         boolean wanted = targetAddress == null || targetTimedOut || address.equals(targetAddress);
         boolean due = joinRequestedNanos == null || nowNanos - joinRequestedNanos >= JOIN_TIMEOUT.toNanos();
         if (!founded && wanted && due && candidateSet.contains(address)) {
@@ -393,7 +393,7 @@ final class ClusterSearch {
                 + " s: none of "
                 + abbreviated(candidates) + " has admitted it; still trying"
                 + describeObstacles().map(known -> ". " + known).orElse("")
-                + (isUnreachableFrom(candidates) ? ", but " + loopbackAdvice() : "")
+                + (advertisesLoopbackToRemotePeer(candidates) ? ", but " + loopbackAdvice() : "")
                 + describeSeedsWithOpenPorts(nowNanos)
                 + ". Check that banyan.seed-nodes lists a running node, as the exact host:port that it"
                 + " advertises, and that both nodes have certificates from the same CA or both have none"
@@ -438,7 +438,7 @@ final class ClusterSearch {
         return address.startsWith("127.") || address.startsWith("[::1]:") || address.startsWith("localhost:");
     }
 
-    private boolean isUnreachableFrom(List<String> peers) {
+    private boolean advertisesLoopbackToRemotePeer(List<String> peers) {
         return isLoopback(self.address()) && !peers.stream().allMatch(ClusterSearch::isLoopback);
     }
 

@@ -62,7 +62,7 @@ final class Downing {
     /** Must be called at least once a second while any member is unreachable. */
     Verdict decide(long nowNanos, ReachabilitySnapshot snapshot) {
         List<Observation> brokenPaths = snapshot.unreachable().stream()
-                .filter(o -> isMember(snapshot, o.observer()) && isMember(snapshot, o.subject()))
+                .filter(o -> isUndownedMember(snapshot, o.observer()) && isUndownedMember(snapshot, o.subject()))
                 .toList();
         updateTimestamps(nowNanos, snapshot, brokenPaths);
         Set<String> presumedDead = new TreeSet<>();
@@ -83,7 +83,7 @@ final class Downing {
         return isRemovalBlocked && doubtful.isEmpty() && snapshot.leads() ? downOneEnd(brokenPaths) : Verdict.NOTHING;
     }
 
-    private static boolean isMember(ReachabilitySnapshot snapshot, String address) {
+    private static boolean isUndownedMember(ReachabilitySnapshot snapshot, String address) {
         DowningStatus status = snapshot.members().get(address);
         return status != null && status != DowningStatus.DOWN;
     }

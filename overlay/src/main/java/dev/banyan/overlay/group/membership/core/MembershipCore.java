@@ -380,7 +380,7 @@ public final class MembershipCore {
             moveReason = null;
             search.setTarget(null);
         } else if (moveReason != null) {
-            leaveAndRebuild(nowNanos, moveReason);
+            downSelfThenRebuild(nowNanos, moveReason);
         } else if (inCluster) {
             saveAddresses();
             askGroups();
@@ -397,7 +397,7 @@ public final class MembershipCore {
     }
 
     /** Downs this node so that its peers do not wait for it. Rebuilds if it is not removed within a probe interval. */
-    private void leaveAndRebuild(long nowNanos, String reason) {
+    private void downSelfThenRebuild(long nowNanos, String reason) {
         if (!downedSelf && nowNanos >= downSelfAtNanos) {
             downedSelf = true;
             effects.add(new MembershipEffect.DownSelf());

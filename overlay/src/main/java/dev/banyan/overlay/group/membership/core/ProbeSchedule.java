@@ -46,9 +46,9 @@ final class ProbeSchedule {
     private long pauseNanos;
 
     /** @param pauseMax longest pause between two passes, and how long an open address may stay silent */
-    ProbeSchedule(Duration pauseMax, long seed, Effects<MembershipEffect> effects) {
+    ProbeSchedule(Duration pauseMax, long randomSeed, Effects<MembershipEffect> effects) {
         this.pauses = Backoff.of(FIRST_PAUSE, pauseMax);
-        this.random = new SplittableRandom(seed);
+        this.random = new SplittableRandom(randomSeed);
         this.effects = effects;
     }
 

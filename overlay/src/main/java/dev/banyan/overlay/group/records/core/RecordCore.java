@@ -37,7 +37,7 @@ public final class RecordCore {
         void delete(RecordId id);
 
         /** The peer has stored and applied the local records that {@code isHeld} matches. Do not keep the predicate. */
-        void peerHolds(int link, Predicate<RecordStamp> which);
+        void peerHolds(int link, Predicate<RecordStamp> isHeld);
 
         /** Both ends have exchanged all records that they had when the link opened. Called at most once per link. */
         void reconciled(int link);
@@ -50,7 +50,7 @@ public final class RecordCore {
     private static final long UPDATE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int UPDATE_BURST = 2 * RecordTable.NODE_QUOTA;
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REOFFER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** After a peer has delivered this many invalid records authored by nodes, only records authored by CAs are requested from it. */
     private static final int REJECTED_MAX = 256;
@@ -86,21 +86,21 @@ public final class RecordCore {
     }
 
     private final RecordTable table = new RecordTable();
-    private final Predicate<DurableRecord> isValid;
+    private final Predicate<DurableRecord> isAcceptable;
     private final Actions actions;
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
 
     /** A rate limiter per author (GCRA): the theoretical arrival time of the author's next update. */
     private final TreeMap<String, Long> nextUpdateNanos = new TreeMap<>();
 
-    private long retryNanos = TreeProtocol.NEVER;
+    private long nextReofferNanos = TreeProtocol.NEVER;
 
     /**
      * @param stored records that were verified before a restart
-     * @param isValid whether to accept a record: its signature is trusted or endorsed, and it is not void
+     * @param isAcceptable whether to accept a record: its signature is trusted or endorsed, and it is not void
      */
-    public RecordCore(Collection<DurableRecord> stored, Predicate<DurableRecord> isValid, Actions actions) {
-        this.isValid = isValid;
+    public RecordCore(Collection<DurableRecord> stored, Predicate<DurableRecord> isAcceptable, Actions actions) {
+        this.isAcceptable = isAcceptable;
         this.actions = actions;
         stored.stream().filter(record -> table.admits(record.stamp())).forEach(table::put);
     }
@@ -128,10 +128,10 @@ public final class RecordCore {
 
     /** Adds a record from this node or its operator, and returns whether it is valid and in the table. */
     public boolean write(DurableRecord record) {
-        if (table.admits(record.stamp()) && isValid.test(record)) {
+        if (table.admits(record.stamp()) && isAcceptable.test(record)) {
             accept(record);
         }
-        return holds(record.stamp());
+        return isInTable(record.stamp());
     }
 
     /** Lets rejected records be requested again when they are offered, because they may have become valid. */
@@ -175,13 +175,13 @@ public final class RecordCore {
 
     /** Returns when the next {@link #tick} is due, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
-        return retryNanos;
+        return nextReofferNanos;
     }
 
     /** Offers deferred records again, if they are due. */
     public void tick(long nowNanos) {
-        if (nowNanos >= retryNanos) {
-            retryNanos = TreeProtocol.NEVER;
+        if (nowNanos >= nextReofferNanos) {
+            nextReofferNanos = TreeProtocol.NEVER;
             peers.forEach((link, peer) -> {
                 peer.dirty.addAll(peer.deferred);
                 peer.deferred.clear();
@@ -210,7 +210,7 @@ public final class RecordCore {
         // Both ends compare the same two digests. Later changes are already marked as dirty.
         if (digest.equals(peer.sentDigest) && !peer.sentAlteredDigest) {
             peer.receivedAllOffers = true;
-            actions.peerHolds(link, stamp -> digest.equals(table.digest()) && holds(stamp));
+            actions.peerHolds(link, stamp -> digest.equals(table.digest()) && isInTable(stamp));
         } else {
             table.all().forEach(record -> peer.dirty.add(record.id()));
             peer.owesLastOffer = true;
@@ -233,7 +233,7 @@ public final class RecordCore {
 
     private Verdict verdictFor(long nowNanos, Peer peer, RecordStamp stamp) {
         RecordId id = stamp.id();
-        if (holds(stamp)) {
+        if (isInTable(stamp)) {
             return actions.unsaved().contains(id) ? Verdict.LATER : Verdict.HELD;
         }
         boolean distrusted = id.isAuthoredByCa()
@@ -247,7 +247,7 @@ public final class RecordCore {
         return tooFast ? Verdict.LATER : Verdict.WANTED;
     }
 
-    private boolean holds(RecordStamp stamp) {
+    private boolean isInTable(RecordStamp stamp) {
         return table.get(stamp.id())
                 .filter(record -> record.stamp().equals(stamp))
                 .isPresent();
@@ -271,7 +271,7 @@ public final class RecordCore {
                     });
                 case LATER -> {
                     table.get(stamp.id()).ifPresent(record -> peer.deferred.add(record.id()));
-                    retryNanos = Math.min(retryNanos, nowNanos + RETRY_NANOS);
+                    nextReofferNanos = Math.min(nextReofferNanos, nowNanos + REOFFER_DELAY_NANOS);
                 }
                 case DECLINED -> {}
             }
@@ -283,7 +283,7 @@ public final class RecordCore {
         if (!peer.requested.remove(id) || !table.admits(record.stamp())) {
             return;
         }
-        if (!isValid.test(record)) {
+        if (!isAcceptable.test(record)) {
             // One invalid record of a CA means that the CA is not trusted here, so decline all of its many records.
             peer.rejected.add(id.isAuthoredByCa() ? id.author() : record.stamp().digest());
             peer.rejectedNodeRecordCount += id.isAuthoredByCa() ? 0 : 1;

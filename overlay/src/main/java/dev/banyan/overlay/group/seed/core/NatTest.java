@@ -96,7 +96,7 @@ final class NatTest {
         if (host.isEmpty()) {
             askedSeed = state == State.UNTESTED ? seed : askedSeed;
             isCheckUnanswered = false;
-            nextCheckNanos = state == State.UNTESTED ? TreeProtocol.NEVER : nextRepeat(nowNanos);
+            nextCheckNanos = state == State.UNTESTED ? TreeProtocol.NEVER : nextRepeatNanos(nowNanos);
             return false;
         }
         if (state == State.BEHIND_NAT && host.equals(publicAddress) && !isCheckUnanswered) {
@@ -138,7 +138,7 @@ final class NatTest {
                 state = State.BEHIND_NAT;
                 publicAddress = awaited.publicAddress();
                 pending = null;
-                nextCheckNanos = nextRepeat(nowNanos);
+                nextCheckNanos = nextRepeatNanos(nowNanos);
             }
             return false;
         }
@@ -155,7 +155,7 @@ final class NatTest {
         return true;
     }
 
-    private long nextRepeat(long nowNanos) {
+    private long nextRepeatNanos(long nowNanos) {
         return nowNanos + Backoff.jittered(metered ? REPEAT.maxNanos() : repeatIntervalNanos, random);
     }
 

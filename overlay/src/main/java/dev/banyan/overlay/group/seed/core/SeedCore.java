@@ -83,7 +83,7 @@ public final class SeedCore {
     private final SeedObstacles obstacles;
     private final SeedPolling polling = new SeedPolling();
     private final NatTest nat;
-    private final DialBackLimits dialBacks = new DialBackLimits();
+    private final DialBackLimits dialBackLimits = new DialBackLimits();
 
     /** By group, the members from seeds' responses that are held back until the {@link NatTest} has its first result. */
     private final Map<String, Set<NodeId>> withheldMembers = new TreeMap<>();
@@ -172,7 +172,7 @@ public final class SeedCore {
         switch (message) {
             case SeedMessage.Introduce request -> onIntroduceRequest(nowNanos, from, endpoints, request);
             case SeedMessage.DialBack _ -> {
-                if (dialBacks.admit(nowNanos, from, endpoints.remoteHost())) {
+                if (dialBackLimits.admit(nowNanos, from, endpoints.remoteHost())) {
                     actions.dialBack(from);
                 }
             }
@@ -207,7 +207,7 @@ public final class SeedCore {
         Optional<String> polledSeed = polling.seedOf(response.sequence());
         polledSeed.ifPresent(obstacles::recordResponse);
         if (polledSeed.isPresent() || response.sequence() == natSequence) {
-            testNat(nowNanos, from, endpoints, response);
+            passResponseToNatTest(nowNanos, from, endpoints, response);
         }
         searches.forEach((group, search) -> search.takeRequest(response.sequence())
                 .ifPresent(address -> {
@@ -218,7 +218,7 @@ public final class SeedCore {
                     if (!from.isEdge()
                             || seeds.contains(address)
                             || !response.observedHost().equals(Optional.of(endpoints.localHost()))) {
-                        testNat(nowNanos, from, endpoints, response);
+                        passResponseToNatTest(nowNanos, from, endpoints, response);
                     } else {
                         response.publicAddress().ifPresent(nat::presumePublicAddress);
                         advanceNatTest(nowNanos);
@@ -227,7 +227,8 @@ public final class SeedCore {
                 }));
     }
 
-    private void testNat(long nowNanos, NodeId seed, Endpoints endpoints, SeedMessage.Introduction response) {
+    private void passResponseToNatTest(
+            long nowNanos, NodeId seed, Endpoints endpoints, SeedMessage.Introduction response) {
         if (nat.onSeedResponse(nowNanos, seed.name(), response.observedHost(), endpoints.localHost())) {
             actions.respond(seed, new SeedMessage.DialBack());
         }

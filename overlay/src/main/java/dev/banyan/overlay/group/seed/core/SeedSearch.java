@@ -115,11 +115,11 @@ final class SeedSearch {
             boolean mayBeCutOff = self.isEdge() && changed.root().isEdge() && (hadCoreRoot || isBehindNat);
             responsesWanted = mayBeCutOff ? RESPONSES_WHILE_ATTACHED : 0;
             if (position == Position.ATTACHED) {
-                nextRoundNanos = nextRoundWhileAttached(nowNanos);
+                nextRoundNanos = nextRoundNanosWhileAttached(nowNanos);
             }
         }
         if (event instanceof TreeEvent.ParentChanged changed && changed.to().isPresent()) {
-            moveTo(Position.ATTACHED, nextRoundWhileAttached(nowNanos));
+            moveTo(Position.ATTACHED, nextRoundNanosWhileAttached(nowNanos));
         } else if (event instanceof TreeEvent.RootChanged changed
                 && changed.root().equals(self)) {
             moveTo(Position.ROOT, nowNanos);
@@ -132,17 +132,17 @@ final class SeedSearch {
      * When an attached member next asks a seed, in case its root cannot reach any seed. The interval grows with the
      * number of contacts, so that all members of a small tree together ask about as often as the root.
      */
-    private long nextRoundWhileAttached(long nowNanos) {
+    private long nextRoundNanosWhileAttached(long nowNanos) {
         return responsesWanted > 0
                 ? nowNanos + Backoff.jittered(ANNOUNCE_EVERY_NANOS * Math.max(2, contacts.size()), random)
                 : TreeProtocol.NEVER;
     }
 
-    private void moveTo(Position to, long nextAskNanos) {
+    private void moveTo(Position to, long firstRoundNanos) {
         position = to;
         hasMembersOrPosition = true;
         round = 0;
-        nextRoundNanos = nextAskNanos;
+        nextRoundNanos = firstRoundNanos;
         foundingDueNanos = TreeProtocol.NEVER;
     }
 
@@ -171,7 +171,7 @@ final class SeedSearch {
         } else if (position == Position.ATTACHED) {
             fromSeeds = 1;
             fromRemembered = 0;
-            nextRoundNanos = nextRoundWhileAttached(nowNanos);
+            nextRoundNanos = nextRoundNanosWhileAttached(nowNanos);
         } else if (answeredInRound) {
             // The last round had a response, and the node is searching among the members listed, so one seed suffices.
             fromSeeds = 1;

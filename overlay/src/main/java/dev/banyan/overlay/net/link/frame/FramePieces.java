@@ -37,7 +37,7 @@ final class FramePieces {
     void readFrom(ByteBuf in) {
         int bytes = Math.min(missingBytes, in.readableBytes());
         if (!contiguous && (long) bytes * RETAINED_FACTOR_MAX >= in.capacity()) {
-            append(in.readRetainedSlice(bytes));
+            appendSlice(in.readRetainedSlice(bytes));
             missingBytes -= bytes;
         } else {
             copy(in, bytes);
@@ -101,7 +101,7 @@ final class FramePieces {
         }
     }
 
-    private void append(ByteBuf slice) {
+    private void appendSlice(ByteBuf slice) {
         closeTail();
         addComponent(slice);
     }

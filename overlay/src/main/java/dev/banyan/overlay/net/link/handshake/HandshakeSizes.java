@@ -28,9 +28,9 @@ public final class HandshakeSizes {
     }
 
     /** Returns the payload size in bytes of a REFUSED frame without redirects. */
-    public static int refusal(NodeId from, String reason) {
+    public static int refusal(NodeId from, String text) {
         return HandshakeCodec.encode(
-                        new HandshakeCodec.Refused(LinkReason.OTHER, reason, from, WireVersions.OWN, List.of()))
+                        new HandshakeCodec.Refused(LinkReason.OTHER, text, from, WireVersions.OWN, List.of()))
                 .length;
     }
 }

@@ -37,7 +37,7 @@ public final class Pacer {
         this.nanoClock = nanoClock;
         this.bitsPerSecond = bitsPerSecond;
         this.core = new PacerCore<>(bitsPerSecond, burstNanos, Sender::weight, nanoClock.getAsLong());
-        this.grantAlarm = new Alarm(loop, nanoClock, this::grantDue);
+        this.grantAlarm = new Alarm(loop, nanoClock, this::issueDueGrants);
     }
 
     /** Returns the limit in bits per second; 0 for no limit. */
@@ -56,7 +56,7 @@ public final class Pacer {
         onLoop(loop, () -> {
             core.setRate(newBitsPerSecond, nanoClock.getAsLong());
             grantAlarm.cancel();
-            grantDue();
+            issueDueGrants();
         });
     }
 
@@ -64,7 +64,7 @@ public final class Pacer {
     public void request(Sender sender, int bytes) {
         onLoop(loop, () -> {
             core.request(sender, bytes);
-            grantDue();
+            issueDueGrants();
         });
     }
 
@@ -80,7 +80,7 @@ public final class Pacer {
         onLoop(loop, () -> core.cancel(sender));
     }
 
-    private void grantDue() {
+    private void issueDueGrants() {
         if (granting) {
             return;
         }

@@ -94,7 +94,7 @@ class LiveCoreTest extends OneNode {
         assertThat(only(LiveFrame.Revoke.class, effects)).containsExactly(new LiveFrame.Revoke(1));
         StreamStatus status = inside().status(STREAM);
         assertThat(status).isNotNull();
-        assertThat(status.limit()).isEqualTo(status.have());
+        assertThat(status.creditEnd()).isEqualTo(status.logEnd());
     }
 
     @Test
@@ -176,7 +176,7 @@ class LiveCoreTest extends OneNode {
         core.publisherOpened(++now, own);
         closesTheLink(says(new LiveFrame.Ended(own, StreamPosition.START, EndCause.CLOSED)));
         publishes(own, new StreamPosition(1, 100), 100);
-        assertThat(statusOf(own).have()).isEqualTo(100);
+        assertThat(statusOf(own).logEnd()).isEqualTo(100);
     }
 
     @Test
@@ -359,7 +359,7 @@ class LiveCoreTest extends OneNode {
         long have = 0;
         for (int i = 1; i <= 5; i++) {
             // The more is used, the more is granted.
-            int bytes = (int) (statusOf(STREAM).limit() - have);
+            int bytes = (int) (statusOf(STREAM).creditEnd() - have);
             sends(1, have, bytes);
             have += bytes;
             appended(STREAM, new StreamPosition(i, have), StreamPosition.UNKNOWN);
@@ -382,7 +382,7 @@ class LiveCoreTest extends OneNode {
         opensAChild(OTHER_LINK, OTHER);
         says(OTHER_LINK, new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, 3000, 0, false));
         core.linkClosed(++now, OTHER_LINK, true);
-        assertThat(statusOf(STREAM).limit()).isEqualTo(until);
+        assertThat(statusOf(STREAM).creditEnd()).isEqualTo(until);
     }
 
     @Test
@@ -402,10 +402,10 @@ class LiveCoreTest extends OneNode {
         usingMostOfLittleMemory();
         StreamId other = new StreamId(TOPIC, PEER, 2);
         says(new LiveFrame.StreamAnnounced(2, other, StreamPosition.START, StreamPosition.START, 0, 0, true));
-        long before = statusOf(other).limit();
+        long before = statusOf(other).creditEnd();
         now += SECOND;
         core.tick(++now);
-        assertThat(statusOf(other).limit()).isGreaterThan(before);
+        assertThat(statusOf(other).creditEnd()).isGreaterThan(before);
     }
 
     @Test
@@ -417,7 +417,7 @@ class LiveCoreTest extends OneNode {
         core.publisherOpened(++now, new StreamId(TOPIC, ME, 1));
         now += SECOND;
         core.tick(++now);
-        assertThat(statusOf(STREAM).limit()).isEqualTo(until);
+        assertThat(statusOf(STREAM).creditEnd()).isEqualTo(until);
     }
 
     private void usingMostOfLittleMemory() {

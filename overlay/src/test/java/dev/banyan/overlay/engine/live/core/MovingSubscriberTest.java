@@ -164,7 +164,7 @@ class MovingSubscriberTest extends OneNode {
     private List<Long> reportedLeast() {
         return only(LiveFrame.Report.class, effects).stream()
                 .flatMap(report -> report.extents().stream())
-                .map(Extent::least)
+                .map(Extent::lowestOffset)
                 .toList();
     }
 }

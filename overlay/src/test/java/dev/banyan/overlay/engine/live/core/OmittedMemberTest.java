@@ -65,7 +65,7 @@ class OmittedMemberTest extends OneNode {
         subscribes(LINK, PEER, key);
         reportsExtent(LINK, 0, 0);
         for (int i = 0; i < 100 && core.resourceUsage().totals().demotions() == 0; i++) {
-            long room = Objects.requireNonNull(inside().status(OWN)).limit() - end.offset();
+            long room = Objects.requireNonNull(inside().status(OWN)).creditEnd() - end.offset();
             if (room > 0) {
                 publishesAwaited((int) room);
             } else {
@@ -148,7 +148,7 @@ class OmittedMemberTest extends OneNode {
 
         assertThat(only(LiveFrame.Report.class, effects))
                 .flatExtracting(LiveFrame.Report::extents)
-                .extracting(Extent::demoted)
+                .extracting(Extent::demotedMembers)
                 .endsWith(1);
     }
 

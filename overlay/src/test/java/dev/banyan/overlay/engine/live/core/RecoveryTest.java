@@ -106,13 +106,13 @@ class RecoveryTest extends OneNode {
         core.rootChanged(++now, true);
         opensAChild(LINK, FAR);
         reports(LINK, under(ME, FAR, 1));
-        assertThat(core.isPartitioned()).isFalse();
+        assertThat(core.isTreeIncomplete()).isFalse();
 
         core.linkClosed(++now, LINK, exited);
         now += 30 * SECOND;
         core.tick(now);
 
-        assertThat(core.isPartitioned()).isEqualTo(!exited);
+        assertThat(core.isTreeIncomplete()).isEqualTo(!exited);
     }
 
     /** As root, this node gives up on a member that was cut off, and then joins another tree. */
@@ -152,7 +152,7 @@ class RecoveryTest extends OneNode {
         opensAChild(LINK, PEER);
         reports(LINK, under(ME, PEER, 1));
         List<LiveEffect> effects =
-                says(LINK, new RecoveryMessage.Absent(PEER, told.ageNanos(), told.forgottenAgeNanos()));
+                says(LINK, new RecoveryMessage.Absent(PEER, told.ageNanos(), told.withdrawnAgeNanos()));
 
         assertThat(only(LiveEffect.SubscriptionInterrupted.class, effects)).hasSize(interruptions);
     }

@@ -50,7 +50,7 @@ class SlowSubscriberTest extends OneNode {
     }
 
     private long room(StreamId stream) {
-        return Objects.requireNonNull(inside().status(stream)).limit();
+        return Objects.requireNonNull(inside().status(stream)).creditEnd();
     }
 
     @ParameterizedTest

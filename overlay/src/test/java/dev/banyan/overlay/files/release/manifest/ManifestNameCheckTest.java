@@ -58,7 +58,10 @@ class ManifestNameCheckTest {
             }
             writer.finish();
             ManifestNameCheck.requireStorable(
-                    ManifestIndex.of((at, length, into) -> PositionalIo.read(file, at, length, into), file.size(), 0)
+                    ManifestIndex.of(
+                                    (at, length, into) -> PositionalIo.readFully(file, at, length, into),
+                                    file.size(),
+                                    0)
                             .newReader(),
                     rules,
                     (one, other) -> confuses);

@@ -32,8 +32,8 @@ class DirectoryFinisherTest {
                     new ManifestEntry(ManifestEntry.Kind.DIRECTORY, "", FileModes.NONE, Instant.EPOCH, 0, "", "", ""));
             writer.add(new ManifestEntry(ManifestEntry.Kind.FILE, "a", FileModes.NONE, Instant.EPOCH, 0, "", "", ""));
             writer.finish();
-            ManifestIndex index =
-                    ManifestIndex.of((at, length, into) -> PositionalIo.read(file, at, length, into), file.size(), 0);
+            ManifestIndex index = ManifestIndex.of(
+                    (at, length, into) -> PositionalIo.readFully(file, at, length, into), file.size(), 0);
             new DirectorySkeleton(holder, index).create();
             new DirectoryFinisher(root, index, false, FileOpener.SYSTEM).finish((entry, at) -> false);
         }

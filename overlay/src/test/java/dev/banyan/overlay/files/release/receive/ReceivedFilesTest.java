@@ -84,7 +84,7 @@ class ReceivedFilesTest {
     @Test
     void aSupersededTransferStaysSoAfterTheLaterOfferAndARestart() {
         announce("a", 1);
-        announce("b", 2).ended();
+        announce("b", 2).offerEnded();
 
         restart();
 
@@ -107,7 +107,7 @@ class ReceivedFilesTest {
     void aTransferThatHasEndedSupersedesNothingHoweverFarItsClockWasAhead() throws IOException {
         Delivery ahead = announce("a", 1_000_000);
         finish(ahead, "ahead");
-        ahead.ended();
+        ahead.offerEnded();
 
         finish(announce("b", 1), "later");
 
@@ -191,7 +191,7 @@ class ReceivedFilesTest {
         for (int i = 2; i < 8; i++) {
             Delivery delivery = announce("n" + i, i);
             finish(delivery, "content");
-            delivery.ended();
+            delivery.offerEnded();
         }
         assertThat(receipts()).hasSize(RECEIPTS_MAX);
 
@@ -216,7 +216,7 @@ class ReceivedFilesTest {
     @Test
     void aDamagedReceiptDoesNotLetASupersededSendReturn() throws IOException {
         announce("a", 1);
-        announce("b", 2).ended();
+        announce("b", 2).offerEnded();
         Files.write(receipts().get(0), new byte[100]);
 
         restart();

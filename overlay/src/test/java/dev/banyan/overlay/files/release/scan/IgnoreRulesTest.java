@@ -186,7 +186,10 @@ class IgnoreRulesTest {
                 table, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
             DirectoryScan.of(root, IgnoreRules.of(root, exclude, include), false, file);
             ManifestReader reader = new ManifestReader(
-                    (position, length, into) -> PositionalIo.read(file, position, length, into), 0, file.size(), 0);
+                    (position, length, into) -> PositionalIo.readFully(file, position, length, into),
+                    0,
+                    file.size(),
+                    0);
             List<String> names = new ArrayList<>();
             while (reader.hasNext()) {
                 names.add(reader.next().path());
