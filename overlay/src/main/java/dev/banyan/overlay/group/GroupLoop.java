@@ -84,7 +84,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     private boolean cpuStarved;
     private boolean leaving;
     private boolean nodeStops;
-    private boolean over;
+    private boolean hasBegunToEnd;
 
     /** @param endReason completes with the reason when the session ends; see {@link GroupContext#ended} */
     GroupLoop(
@@ -228,7 +228,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     @Override
     public void tellCore(CoreInput input) {
-        if (over) {
+        if (hasBegunToEnd) {
             return;
         }
         inputs.add(input);
@@ -241,7 +241,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
                 cpuStarved = !cpuStarved;
                 core.cpuStarved(host.nanoClock().getAsLong(), cpuStarved);
             }
-            for (CoreInput next = inputs.poll(); next != null && !over; next = inputs.poll()) {
+            for (CoreInput next = inputs.poll(); next != null && !hasBegunToEnd; next = inputs.poll()) {
                 next.apply(core, host.nanoClock().getAsLong());
             }
         } catch (RuntimeException e) {
@@ -261,8 +261,8 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     /** Ends the session after this node has left the tree. */
     private void endAfterLeaving() {
-        if (!over) {
-            over = true;
+        if (!hasBegunToEnd) {
+            hasBegunToEnd = true;
             closeQuietly(() -> live.close(LEFT, false));
             closeQuietly(() -> ports.closeAll(LEFT));
             finishTransfers(LEFT, LEFT, nodeStops);
@@ -274,8 +274,8 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
      * leaving the group without stopping.
      */
     void endAfterError(String cause) {
-        if (!over) {
-            over = true;
+        if (!hasBegunToEnd) {
+            hasBegunToEnd = true;
             if (leaving) {
                 closeQuietly(() -> listener.changed(new TreeEvent.Left()));
             }
@@ -303,12 +303,12 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     @Override
     public boolean isOver() {
-        return over;
+        return hasBegunToEnd;
     }
 
     /** Stops without notifying any peer, as if the process had crashed. */
-    void cut() {
-        over = true;
+    void crash() {
+        hasBegunToEnd = true;
         coreAlarm.cancel();
         live.close("this node has crashed", false);
     }
@@ -349,7 +349,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
 
     @Override
     public void settled() {
-        if (!over && !processing) {
+        if (!hasBegunToEnd && !processing) {
             coreAlarm.fireBy(core.nextWakeNanos());
         }
     }
@@ -362,7 +362,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     /** Ends the session, because its state may be inconsistent after any unexpected exception. */
     @Override
     public void failed(RuntimeException fault) {
-        if (!over) {
+        if (!hasBegunToEnd) {
             LOG.error("internal error in group {} on {}", name, host.self(), fault);
             endAfterError("internal error: " + fault);
         }

@@ -340,7 +340,7 @@ public final class GroupSession<F extends GroupFeatures> {
         crashed = true;
         treeBuilder.close();
         streaming.close();
-        loop.runOnLoop(loop::cut);
+        loop.runOnLoop(loop::crash);
     }
 
     /** Leaves the group; {@link Owner#over} follows. If {@code nodeStops}, partial copies stay on disk. */

@@ -25,8 +25,8 @@ final class RelayOnlyMembers {
 
     /**
      * Returns the current members whose incarnation (start time) is later than the transfer's send time, which means
-     * that their clock is or was ahead. They would otherwise seem to have started after the transfer. Call it before
-     * the transfer is announced.
+     * that their clock is or was ahead. {@link #omit} must not mistake them for members that started after the
+     * transfer. Call it before the transfer is announced.
      */
     static Set<NodeId> withClockAhead(TransferHeader header, Supplier<List<NodeId>> members) {
         if (!header.isForAll() || !header.stamp().isKnown()) {

@@ -34,6 +34,9 @@ final class WeakMembers {
      */
     private static final double RECOVERY_FACTOR = 1.5;
 
+    /** A downlink has spare capacity if it is this many times as fast as a rate. */
+    private static final double SPARE_FACTOR = 1.5;
+
     private final NodeId source;
     private NavigableSet<NodeId> lastWeak = new TreeSet<>();
 
@@ -108,11 +111,11 @@ final class WeakMembers {
     }
 
     /**
-     * Whether the member has reported a downlink rate above {@link #RECOVERY_FACTOR} times {@code rate}. If not, a peer
+     * Whether the member has reported a downlink rate above {@link #SPARE_FACTOR} times {@code rate}. If not, a peer
      * that sent only to this member at {@code rate} may have been limited by the member's downlink rather than by its
      * own uplink.
      */
     private static boolean canReceiveMore(@Nullable RosterMember member, long rate) {
-        return member != null && member.access().down() > RECOVERY_FACTOR * rate;
+        return member != null && member.access().down() > SPARE_FACTOR * rate;
     }
 }

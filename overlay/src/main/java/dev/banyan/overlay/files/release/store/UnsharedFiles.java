@@ -36,8 +36,8 @@ public final class UnsharedFiles {
     private static final Logger LOG = LoggerFactory.getLogger(UnsharedFiles.class);
     private static final int EXAMPLES_MAX = 3;
 
-    /** A manifest directory whose entries are being read. {@code isExamined} is false if it is no longer on disk as it was sent. */
-    private record OpenDirectory(String rawPath, Path relative, boolean isExamined, Set<Path> sentNames) {}
+    /** A manifest directory whose entries are being read. {@code isAsSent} is false if it was removed or replaced. */
+    private record OpenDirectory(String rawPath, Path relative, boolean isAsSent, Set<Path> sentNames) {}
 
     private final Path versionDirectory;
     private final Path filesRoot;
@@ -48,7 +48,7 @@ public final class UnsharedFiles {
     private final Set<Path> copiedToSharedStorage = new HashSet<>();
     private long unsharedCount;
 
-    /** Whether some sent file still has its original length, but a different modification time. */
+    /** Whether some sent file has a different modification time, but may otherwise be unchanged. */
     private boolean foundChangedTime;
 
     private boolean ignoresTimes;
@@ -156,7 +156,7 @@ public final class UnsharedFiles {
                         || entry.path().isEmpty()) {
                     throw ManifestReader.corruptManifest(entry.displayPath() + " is out of order");
                 }
-                boolean isUnchanged = open.element().isExamined() && isAsSent(entry, relative);
+                boolean isUnchanged = open.element().isAsSent() && isAsSent(entry, relative);
                 if (isUnchanged) {
                     open.element().sentNames().add(relative.getFileName());
                 }
@@ -216,16 +216,16 @@ public final class UnsharedFiles {
     }
 
     private void leave(OpenDirectory directory) {
-        if (directory.isExamined()) {
-            examineEntries(directory.relative(), directory.sentNames());
+        if (directory.isAsSent()) {
+            countOrPruneEntries(directory.relative(), directory.sentNames());
         }
     }
 
-    private void examineEntries(Path relative, Set<Path> sentNames) {
+    private void countOrPruneEntries(Path relative, Set<Path> sentNames) {
         Path directory = filesRoot.resolve(relative);
         try (Stream<Path> entries = Files.list(directory)) {
             entries.filter(path -> !sentNames.contains(path.getFileName()))
-                    .forEach(path -> examine(relative.resolve(path.getFileName())));
+                    .forEach(path -> countOrPrune(relative.resolve(path.getFileName())));
         } catch (IOException | UncheckedIOException e) {
             countUnshared(relative);
         }
@@ -234,8 +234,8 @@ public final class UnsharedFiles {
         }
     }
 
-    /** Examines a path that has been added or changed since the version was sent. */
-    private void examine(Path relative) {
+    /** Counts the unshared files at an added or changed path. When pruning, deletes everything else there. */
+    private void countOrPrune(Path relative) {
         Path path = filesRoot.resolve(relative);
         boolean isLink = Files.isSymbolicLink(path);
         if (copiedToSharedStorage.contains(relative)
@@ -243,7 +243,7 @@ public final class UnsharedFiles {
                 || discardedNames.contains(String.valueOf(relative.getFileName()))) {
             deleteIfPruning(relative);
         } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            examineEntries(relative, Set.of());
+            countOrPruneEntries(relative, Set.of());
         } else if (isLink || Files.isRegularFile(path)) {
             countUnshared(relative);
         } else {
