@@ -128,6 +128,8 @@ final class ApacheTransport implements HttpTransport {
         this.client = HttpClients.custom()
                 .setConnectionManager(pool)
                 .setRoutePlanner(new ProxyPlanner())
+                // By default, any origin could ask for the passwords of the application's Authenticator.
+                .setDefaultCredentialsProvider(new BasicCredentialsProvider())
                 .setRequestExecutor(new ConnectionRecordingExecutor())
                 .setRequestRetryStrategy(new StaleConnectionRetry())
                 .disableRedirectHandling()

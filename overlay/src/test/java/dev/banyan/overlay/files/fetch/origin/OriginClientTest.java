@@ -11,6 +11,8 @@ import dev.banyan.overlay.files.fetch.ServedBytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Authenticator;
+import java.net.PasswordAuthentication;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -189,6 +191,30 @@ class OriginClientTest {
             }
         });
         assertThatThrownBy(() -> check(server.uri("/guarded"), PLAIN)).hasMessageContaining("status 403");
+    }
+
+    @Test
+    void anOriginDoesNotGetThePasswordOfTheApplicationsAuthenticator() {
+        server.answer("/login", exchange -> {
+            if (exchange.getRequestHeaders().containsKey("Authorization")) {
+                server.send(exchange, CONTENT, "\"1\"");
+            } else {
+                exchange.getResponseHeaders().add("WWW-Authenticate", "Basic realm=\"any\"");
+                exchange.sendResponseHeaders(401, -1);
+            }
+        });
+        Authenticator former = Authenticator.getDefault();
+        Authenticator.setDefault(new Authenticator() {
+            @Override
+            protected PasswordAuthentication getPasswordAuthentication() {
+                return new PasswordAuthentication("application", "secret".toCharArray());
+            }
+        });
+        try {
+            assertThatThrownBy(() -> check(server.uri("/login"), PLAIN)).hasMessageContaining("status 401");
+        } finally {
+            Authenticator.setDefault(former);
+        }
     }
 
     @ParameterizedTest
