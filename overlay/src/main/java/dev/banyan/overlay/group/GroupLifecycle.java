@@ -4,7 +4,7 @@ import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
@@ -72,7 +72,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     private volatile boolean leftByApplication;
 
     /** Creates the first session, but does not start it; see {@link #start}. */
-    public GroupLifecycle(Wiring<F> wiring, GroupHost host, ControlSystem system) {
+    public GroupLifecycle(Wiring<F> wiring, GroupHost host, NodeActors system) {
         this.wiring = wiring;
         this.session = new GroupSession<>(wiring, host, system, new SessionOwner());
         var _ = ended.thenRun(() -> placed.completeExceptionally(
@@ -80,7 +80,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     }
 
     /** Starts looking for a position in the tree. Call once. */
-    public void start(ControlSystem system) {
+    public void start(NodeActors system) {
         if (session.tryClaimStart()) {
             session.start(system);
         }
@@ -125,7 +125,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     }
 
     /** Restarts the actors in a new ActorSystem. Those in the old one must have stopped. */
-    public void resume(ControlSystem next) {
+    public void resume(NodeActors next) {
         session.resume(next);
     }
 
@@ -227,7 +227,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     }
 
     /** Creates the next session immediately, so that it queues the application's commands, and starts it after the delay. */
-    private void rejoin(ControlSystem system, String cause, Duration delay) {
+    private void rejoin(NodeActors system, String cause, Duration delay) {
         Optional<GroupSession<F>> next;
         try {
             next = replaceSession(system);
@@ -242,7 +242,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     }
 
     /** Creates a session and makes it the current one; empty if the group has been left meanwhile. */
-    private Optional<GroupSession<F>> replaceSession(ControlSystem system) {
+    private Optional<GroupSession<F>> replaceSession(NodeActors system) {
         synchronized (this) {
             // Check before nextHost(), which begins a new incarnation. If the application has left and joined again,
             // that would supersede the incarnation of the new membership.
@@ -263,7 +263,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         }
     }
 
-    private void startReplacement(GroupSession<F> next, ControlSystem system, String cause) {
+    private void startReplacement(GroupSession<F> next, NodeActors system, String cause) {
         if (!next.tryClaimStart()) {
             return;
         }

@@ -7,7 +7,7 @@ import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.events.EventConverter;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.membership.EdgeChannel;
 import dev.banyan.overlay.group.membership.GroupAddress;
 import dev.banyan.overlay.group.membership.GroupContacts;
@@ -81,7 +81,7 @@ public final class GroupSession<F extends GroupFeatures> {
     private final AtomicBoolean startDecided = new AtomicBoolean();
 
     private volatile List<NodeId> knownMembers = List.of();
-    private volatile ControlSystem system;
+    private volatile NodeActors system;
     private volatile boolean crashed;
     private volatile boolean hasStarted;
     /** Whether the node's ActorSystem is being replaced. */
@@ -90,7 +90,7 @@ public final class GroupSession<F extends GroupFeatures> {
     private volatile boolean left;
     private volatile boolean failed;
 
-    GroupSession(GroupLifecycle.Wiring<F> wiring, GroupHost host, ControlSystem system, Owner owner) {
+    GroupSession(GroupLifecycle.Wiring<F> wiring, GroupHost host, NodeActors system, Owner owner) {
         this.name = wiring.name();
         this.host = host;
         this.control = wiring.control();
@@ -113,7 +113,7 @@ public final class GroupSession<F extends GroupFeatures> {
     }
 
     /** Starts looking for a position in the tree. */
-    void start(ControlSystem controlSystem) {
+    void start(NodeActors controlSystem) {
         control.edges().open(host.self(), new EdgeInbox());
         startActors(
                 controlSystem,
@@ -121,7 +121,7 @@ public final class GroupSession<F extends GroupFeatures> {
     }
 
     /** Starts the actors, for the first time or in a replacement ActorSystem. */
-    private void startActors(ControlSystem controlSystem, Optional<Duration> discoveryWait) {
+    private void startActors(NodeActors controlSystem, Optional<Duration> discoveryWait) {
         system = controlSystem;
         suspended = false;
         hasStarted = true;
@@ -157,7 +157,7 @@ public final class GroupSession<F extends GroupFeatures> {
         if (!hasStarted || failed) {
             return CompletableFuture.completedStage(Done.getInstance());
         }
-        Duration timeout = ControlSystem.ASK_TIMEOUT;
+        Duration timeout = NodeActors.ASK_TIMEOUT;
         Scheduler scheduler = system.scheduler();
         // Set first, so that the session does not end when its actors stop, for whatever reason.
         suspended = true;
@@ -170,7 +170,7 @@ public final class GroupSession<F extends GroupFeatures> {
     }
 
     /** See {@link GroupLifecycle#resume}. */
-    void resume(ControlSystem next) {
+    void resume(NodeActors next) {
         system = next;
         if (crashed || failed || !suspended || endReason.isDone()) {
             return;
@@ -326,7 +326,7 @@ public final class GroupSession<F extends GroupFeatures> {
     }
 
     /** The ActorSystem that the session runs in now. */
-    public ControlSystem system() {
+    public NodeActors system() {
         return system;
     }
 
@@ -359,7 +359,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
     private <T> CompletableFuture<T> query(Function<GroupCore, T> query) {
         return loop.<T>ask(answer -> answer.complete(query.apply(loop.core())))
-                .orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                .orTimeout(NodeActors.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** See {@link dev.banyan.overlay.Group#tree}. */

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -15,5 +15,5 @@ public interface SessionSource {
     GroupHost nextHost();
 
     /** Runs a task after a delay, on a thread that may block, unless the node stops first. The node joins no group while the task runs. Any thread. */
-    void schedule(Duration delay, Consumer<ControlSystem> task);
+    void schedule(Duration delay, Consumer<NodeActors> task);
 }

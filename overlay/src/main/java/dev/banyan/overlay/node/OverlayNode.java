@@ -20,7 +20,7 @@ import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.group.mail.MailService;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.membership.GroupAddress;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.group.records.RecordVisits;
@@ -544,7 +544,7 @@ public final class OverlayNode implements Overlay {
      *     incarnation, because other members consider the old incarnation gone, and because Pekko keeps resolving a
      *     reused actor path to the original, stopped actor
      */
-    private GroupMember newMember(String group, boolean isRejoin, ControlSystem system) {
+    private GroupMember newMember(String group, boolean isRejoin, NodeActors system) {
         ControlChannel channel = new ControlChannel(
                 group,
                 to -> settings.emulation().oneWayNanos(self.name(), to.name()),
@@ -610,7 +610,7 @@ public final class OverlayNode implements Overlay {
         }
 
         @Override
-        public void schedule(Duration wait, Consumer<ControlSystem> task) {
+        public void schedule(Duration wait, Consumer<NodeActors> task) {
             control.runLater(wait, task);
         }
     }

@@ -12,7 +12,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.overlay.group.survey.ControlSurvey;
 import dev.banyan.overlay.node.member.GroupMember;
@@ -141,7 +141,7 @@ class ControlPlaneTest {
 
     /** The test's thread stands in for an event loop, which also outlives the ActorSystem. */
     private static void sendFromThisThread(GroupMember sender, NodeId to) {
-        ControlSystem system = sender.lifecycle().session().system();
+        NodeActors system = sender.lifecycle().session().system();
         ControlChannel channel = new ControlChannel("g", node -> 0, null, 1, null, node -> false);
         channel.setControlSystem(system);
         channel.send(new TreeMail(to, to, new AttachMessage.ProbeRequest(1)));

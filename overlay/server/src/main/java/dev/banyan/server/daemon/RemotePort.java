@@ -5,7 +5,7 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.deploy.DeploymentService;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.net.security.NodeTls;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.server.access.AccessDirectory;
@@ -112,7 +112,7 @@ final class RemotePort {
         CompletionStage<AdminServer> started = AdminServer.startRemote(system, adminSettings, gateway, backend);
         try {
             started.toCompletableFuture()
-                    .orTimeout(ControlSystem.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(NodeActors.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
             OverlayException failure = e.getCause() instanceof OverlayException known

@@ -10,7 +10,7 @@ import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.group.enrol.Enrolment;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.net.link.EnrolmentPort;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.config.NodeConfig;
@@ -145,7 +145,7 @@ public final class StandaloneNode implements AutoCloseable {
                     standalone.group.deploymentService().memberImages());
             standalone.hostsRefresher.start(
                     server.mirror(), node.fetchResources().settings().caFile());
-            standalone.startIssuerIfAbsent(() -> issuer, server.issuer(), ControlSystem.START_TIMEOUT);
+            standalone.startIssuerIfAbsent(() -> issuer, server.issuer(), NodeActors.START_TIMEOUT);
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);
             var _ = node.ended().whenComplete((_, _) -> standalone.closeServices());
             if (server.remote().isPresent()) {
@@ -209,7 +209,7 @@ public final class StandaloneNode implements AutoCloseable {
         try {
             AdminServer server = AdminServer.start(system, bindSettings, token, consoleSessions, topics, backend)
                     .toCompletableFuture()
-                    .get(ControlSystem.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(NodeActors.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             // Write the address file only once: the address never changes, and a full disk must not prevent rebinding.
             if (isFirstBind) {
                 files.writeAddress(server.address());

@@ -34,7 +34,7 @@ import dev.banyan.overlay.files.release.scan.SecretCheck;
 import dev.banyan.overlay.files.release.scan.SentDirectory;
 import dev.banyan.overlay.files.release.scan.SentFile;
 import dev.banyan.overlay.group.Recipients;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -297,7 +297,7 @@ public final class FileSender implements ReleaseSender {
             String fileName,
             Source<ByteString, ?> content,
             SendOptions options,
-            ControlSystem system,
+            NodeActors system,
             Consumer<Transfer> onStarted) {
         return spool.consume(fileName, content, system, pipedSender(fileName, options, onStarted))
                 .thenApply(transfer -> transfer);

@@ -12,7 +12,7 @@ import dev.banyan.overlay.engine.bulk.disk.ScratchFile;
 import dev.banyan.overlay.engine.bulk.disk.SourceFile;
 import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -100,7 +100,7 @@ final class Spool {
      * @return completes at the end of the input, or fails with an {@link OverlayException}
      */
     CompletionStage<OutgoingTransfer> consume(
-            String name, Source<ByteString, ?> content, ControlSystem system, Sender sender) {
+            String name, Source<ByteString, ?> content, NodeActors system, Sender sender) {
         SpooledInput input;
         try {
             input = new SpooledInput(name, sender);
@@ -123,7 +123,7 @@ final class Spool {
     }
 
     /**
-     * Like {@link #consume(String, Source, ControlSystem, Sender)}, but reads on this thread.
+     * Like {@link #consume(String, Source, NodeActors, Sender)}, but reads on this thread.
      *
      * @throws OverlayException if the input or its transfer fails
      */

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group.membership;
 
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.tree.actor.TreeBuilder;
 import dev.banyan.tree.actor.TreeMail;
 import dev.banyan.tree.actor.TreePost;
@@ -20,7 +21,7 @@ public final class ControlChannel implements TreePost {
 
     /** An ActorSystem and the references it resolved. */
     private record SystemWithRefs(
-            ControlSystem control, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> refs) {}
+            NodeActors control, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> refs) {}
 
     private final String group;
     private final ToLongFunction<NodeId> delayNanos;
@@ -60,7 +61,7 @@ public final class ControlChannel implements TreePost {
     }
 
     /** Sends through this ActorSystem from now on. */
-    public void setControlSystem(ControlSystem control) {
+    public void setControlSystem(NodeActors control) {
         activeSystem = new SystemWithRefs(control, new ConcurrentHashMap<>());
     }
 
@@ -103,7 +104,7 @@ public final class ControlChannel implements TreePost {
         if (current.refs().size() >= cachedRefsMax) {
             current.refs().clear();
         }
-        ControlSystem control = current.control();
+        NodeActors control = current.control();
         return current.refs()
                 .computeIfAbsent(
                         node,

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group.membership;
 
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.membership.core.ClusterSize;
 import dev.banyan.tree.protocol.WireVersions;
 import java.io.IOException;
@@ -62,12 +63,12 @@ public final class SeedCheck {
         }
     }
 
-    private final ControlSystem system;
+    private final NodeActors system;
     private final String self;
     private final InstantSource clock;
     private final Map<String, Diagnosis> diagnoses = new ConcurrentHashMap<>();
 
-    private SeedCheck(ControlSystem system, String self, InstantSource clock) {
+    private SeedCheck(NodeActors system, String self, InstantSource clock) {
         this.system = system;
         this.self = self;
         this.clock = clock;
@@ -82,7 +83,7 @@ public final class SeedCheck {
      *     reason if a certificate is rejected
      */
     public static List<Diagnosis> diagnose(
-            ControlSystem system,
+            NodeActors system,
             String self,
             List<String> addresses,
             Optional<Function<Socket, Optional<String>>> tlsHandshake,

@@ -3,7 +3,7 @@ package dev.banyan.overlay.group.survey;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.base.threads.ListenerThreads;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.membership.GroupAddress;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import org.apache.pekko.japi.function.Function;
  * connection. Each returned stage fails if the member does not respond within {@code timeout}. Works only between core
  * nodes. Thread-safe.
  */
-public record ControlSurvey(ControlSystem system, String group, Duration timeout) {
+public record ControlSurvey(NodeActors system, String group, Duration timeout) {
     /** The member's position in the tree. */
     public CompletionStage<TreeSurvey.Member> askPosition(NodeId member) {
         return this.<SurveyMail.Description>ask(member, SurveyMail.Describe::new)

@@ -8,7 +8,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.base.threads.LibraryThreads;
 import dev.banyan.overlay.group.DataAddress;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.membership.CoreNodes;
 import dev.banyan.overlay.group.membership.Membership;
 import dev.banyan.overlay.group.membership.MembershipView;
@@ -101,7 +101,7 @@ final class ClusterControlPlane implements ControlPlane {
     /** Whether the current ActorSystem has ever asked to join a cluster; the membership actor completes this when the node stops. */
     private final CompletableFuture<Boolean> joinRequested = new CompletableFuture<>();
 
-    private volatile ControlSystem current;
+    private volatile NodeActors current;
     private volatile MembershipView lastView = MembershipView.NONE;
     /** Null until {@link #cluster} is called. */
     private volatile @Nullable CoreNodes coreNodes;
@@ -121,7 +121,7 @@ final class ClusterControlPlane implements ControlPlane {
                 task -> LibraryThreads.daemon("banyan-" + settings.name() + "-control", task));
     }
 
-    private ControlSystem createActorSystem(int port) {
+    private NodeActors createActorSystem(int port) {
         try {
             // Allow twice a link's handshake timeout: if a slow connection is closed, Artery (Pekko's remoting
             // transport) loses its messages.
@@ -144,7 +144,7 @@ final class ClusterControlPlane implements ControlPlane {
                         suppressWarnings(system);
                         return flushExit(system);
                     });
-            return new ControlSystem(system);
+            return new NodeActors(system);
         } catch (RuntimeException e) {
             throw new OverlayException("node " + settings.name() + " cannot start " + whyNotStarted(e), e);
         }
@@ -164,17 +164,17 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     @Override
-    public ControlSystem current() {
+    public NodeActors current() {
         return current;
     }
 
     @Override
-    public synchronized <T> T withCurrentSystem(Function<ControlSystem, T> task) {
+    public synchronized <T> T withCurrentSystem(Function<NodeActors, T> task) {
         return task.apply(current);
     }
 
     @Override
-    public void runLater(Duration wait, Consumer<ControlSystem> task) {
+    public void runLater(Duration wait, Consumer<NodeActors> task) {
         CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, controlThread)
                 .execute(() -> {
                     synchronized (this) {
@@ -255,7 +255,7 @@ final class ClusterControlPlane implements ControlPlane {
         }
         CompletableFuture<MembershipView> answer = new CompletableFuture<>();
         membership.tell(new Membership.GetView(answer));
-        return answer.orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return answer.orTimeout(NodeActors.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(view -> {
                     lastView = view;
                     return view(view);
@@ -297,7 +297,7 @@ final class ClusterControlPlane implements ControlPlane {
 
         @SuppressWarnings("ReferenceEquality") // asks whether this very system has been replaced
         void startMembership() {
-            ControlSystem watched = current;
+            NodeActors watched = current;
             watched.system().getWhenTerminated().thenRun(() -> {
                 if (current == watched && !rebuilding && !stopping) {
                     node.giveUp()
@@ -381,13 +381,13 @@ final class ClusterControlPlane implements ControlPlane {
                             settings.name());
                 }
             }
-            Optional<ControlSystem> next = createWithRetries(port);
+            Optional<NodeActors> next = createWithRetries(port);
             next.ifPresent(system -> resume(system, groupsToMove));
             rebuilding = false;
         }
 
         /** Groups resume even if the node has begun to stop in the meantime, so that they can leave gracefully. */
-        private void resume(ControlSystem system, List<GroupMember> groupsToMove) {
+        private void resume(NodeActors system, List<GroupMember> groupsToMove) {
             current = system;
             startMembership();
             groupsToMove.forEach(group -> group.lifecycle().resume(system));
@@ -400,12 +400,12 @@ final class ClusterControlPlane implements ControlPlane {
             ActorRef<Membership.Command> membershipActor = membership.startBuffering();
             List<CompletableFuture<Done>> suspended = new ArrayList<>();
             suspended.add(AskPattern.<Membership.Command, Done>ask(
-                            membershipActor, Membership.HandOver::new, ControlSystem.ASK_TIMEOUT, current.scheduler())
+                            membershipActor, Membership.HandOver::new, NodeActors.ASK_TIMEOUT, current.scheduler())
                     .toCompletableFuture());
             groupsToMove.forEach(
                     group -> suspended.add(group.lifecycle().suspend().toCompletableFuture()));
             for (CompletableFuture<Done> one : suspended) {
-                if (!await(one, ControlSystem.ASK_TIMEOUT.multipliedBy(2))) {
+                if (!await(one, NodeActors.ASK_TIMEOUT.multipliedBy(2))) {
                     LOG.error(
                             "node {}: an actor did not hand over its state in time; its pending messages may be lost",
                             settings.name());
@@ -423,7 +423,7 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     /** Retries while the old socket or another process has the port, but finally throws. Empty if the node stops. */
-    private Optional<ControlSystem> createWithRetries(int port) {
+    private Optional<NodeActors> createWithRetries(int port) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return Optional.of(createActorSystem(port));
@@ -508,7 +508,7 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     /** Terminates an ActorSystem, and returns whether all its actors have stopped in time. */
-    private boolean terminateAndWait(ControlSystem controlSystem, Duration timeout) {
+    private boolean terminateAndWait(NodeActors controlSystem, Duration timeout) {
         ActorSystem<?> system = controlSystem.system();
         suppressWarnings(system);
         system.terminate();

@@ -3,7 +3,7 @@ package dev.banyan.overlay.node.control;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.group.mail.MailService;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.net.link.LinkService;
 import dev.banyan.overlay.net.security.NodeTls;
@@ -64,13 +64,13 @@ public interface ControlPlane {
     void join(Node node);
 
     /** The current ActorSystem, which may be about to be replaced. */
-    ControlSystem current();
+    NodeActors current();
 
     /** Runs a task on this thread with the current ActorSystem, after any ongoing replacement. Tasks do not overlap. */
-    <T> T withCurrentSystem(Function<ControlSystem, T> task);
+    <T> T withCurrentSystem(Function<NodeActors, T> task);
 
     /** Like {@link #withCurrentSystem(Function)}, but delayed, on another thread; skipped if the node stops. Does not block. */
-    void runLater(Duration wait, Consumer<ControlSystem> task);
+    void runLater(Duration wait, Consumer<NodeActors> task);
 
     /** Calls {@code follower} with the current ActorSystem and with each replacement, one call at a time, on any thread. */
     void followActorSystem(Consumer<ActorSystem<?>> follower);

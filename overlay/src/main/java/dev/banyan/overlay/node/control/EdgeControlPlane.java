@@ -6,7 +6,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.mail.MailService;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.overlay.node.config.NodeSettings;
@@ -43,11 +43,11 @@ final class EdgeControlPlane implements ControlPlane {
     private static final String STATUS = "Edge";
 
     private final NodeSettings settings;
-    private final ControlSystem system;
+    private final NodeActors system;
     private volatile @Nullable Node node;
     private volatile boolean stopping;
 
-    private EdgeControlPlane(NodeSettings settings, ControlSystem system) {
+    private EdgeControlPlane(NodeSettings settings, NodeActors system) {
         this.settings = settings;
         this.system = system;
     }
@@ -57,7 +57,7 @@ final class EdgeControlPlane implements ControlPlane {
             BootstrapSetup setup = BootstrapSetup.create(SealedConfig.of(PekkoConfig.ofEdge(settings, config)))
                     .withClassloader(ApplicationLoader.find());
             return new EdgeControlPlane(
-                    settings, new ControlSystem(ActorSystem.create(SpawnProtocol.create(), settings.cluster(), setup)));
+                    settings, new NodeActors(ActorSystem.create(SpawnProtocol.create(), settings.cluster(), setup)));
         } catch (RuntimeException e) {
             throw new OverlayException(
                     "node " + settings.name() + " cannot start its ActorSystem: "
@@ -92,17 +92,17 @@ final class EdgeControlPlane implements ControlPlane {
     }
 
     @Override
-    public ControlSystem current() {
+    public NodeActors current() {
         return system;
     }
 
     @Override
-    public synchronized <T> T withCurrentSystem(Function<ControlSystem, T> task) {
+    public synchronized <T> T withCurrentSystem(Function<NodeActors, T> task) {
         return task.apply(system);
     }
 
     @Override
-    public void runLater(Duration wait, Consumer<ControlSystem> task) {
+    public void runLater(Duration wait, Consumer<NodeActors> task) {
         CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, Callbacks.POOL)
                 .execute(() -> {
                     synchronized (this) {
@@ -130,7 +130,7 @@ final class EdgeControlPlane implements ControlPlane {
         }
         return started.mail()
                 .status()
-                .orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(NodeActors.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(status -> view(
                         started.self(),
                         status.waitsFor().isEmpty() ? ClusterView.State.MEMBER : ClusterView.State.JOINING,

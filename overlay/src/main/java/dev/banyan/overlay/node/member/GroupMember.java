@@ -43,7 +43,7 @@ import dev.banyan.overlay.group.Recipients;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.status.Bottleneck;
 import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.overlay.topic.store.DurableTopics;
@@ -93,7 +93,7 @@ public final class GroupMember implements Group {
             NodeServices services,
             SessionSource sessions,
             ControlChannel control,
-            ControlSystem system) {
+            NodeActors system) {
         GroupMember member = new GroupMember(new MemberFeatures(name, host, services, sessions, control, system));
         member.features.start(system);
         return member;

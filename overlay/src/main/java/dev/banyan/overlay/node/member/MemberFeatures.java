@@ -20,7 +20,7 @@ import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.topic.signing.SignedStreams;
@@ -80,7 +80,7 @@ final class MemberFeatures {
             NodeServices services,
             SessionSource source,
             ControlChannel control,
-            ControlSystem system) {
+            NodeActors system) {
         GroupSettings settings = host.settings();
         this.self = host.self().name();
         int valueBytesMax = settings.state().valueBytesMax();
@@ -178,7 +178,7 @@ final class MemberFeatures {
     }
 
     /** Starts the first session. Call once. */
-    void start(ControlSystem system) {
+    void start(NodeActors system) {
         startFeaturesOnDemand();
         sessions.start(system);
         durableTopics.start();

@@ -8,7 +8,7 @@ import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.GroupSession;
-import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.survey.ControlSurvey;
 import dev.banyan.overlay.group.survey.Positions;
 import dev.banyan.overlay.group.survey.SurveyCodec;
@@ -215,7 +215,7 @@ final class Surveys {
 
     private CompletableFuture<Optional<NodeId>> root() {
         return readTree(tree -> tree.root().map(Member::id))
-                .orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                .orTimeout(NodeActors.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private <T> CompletableFuture<T> readTree(Function<Attachment, T> query) {

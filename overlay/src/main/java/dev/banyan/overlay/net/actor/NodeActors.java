@@ -1,4 +1,4 @@
-package dev.banyan.overlay.group.membership;
+package dev.banyan.overlay.net.actor;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /** The ActorSystem of a node's control plane. Replaced if the cluster declares the node down. Thread-safe. */
-public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
+public record NodeActors(ActorSystem<SpawnProtocol.Command> system) {
     /** The timeout for a request to an actor or an event loop of this node, once it is running. */
     public static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
