@@ -7,6 +7,7 @@ import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.events.EventConverter;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
+import dev.banyan.overlay.net.actor.LoopDispatcher;
 import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.membership.EdgeChannel;
 import dev.banyan.overlay.group.membership.GroupAddress;
@@ -133,7 +134,7 @@ public final class GroupSession<F extends GroupFeatures> {
         streaming.deliverTo(controlSystem.spawn(
                 StreamingActor.create(loop, treeActor, () -> suspended),
                 "streaming." + name,
-                LoopDispatcher.of(controlSystem.system(), loop.loop())));
+                LoopDispatcher.of(controlSystem.system(), loop.loop()).selector()));
         treeBuilder.deliverTo(treeActor);
         if (host.self().isEdge()) {
             return;
