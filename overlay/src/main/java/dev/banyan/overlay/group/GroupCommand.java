@@ -3,10 +3,7 @@ package dev.banyan.overlay.group;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
-import dev.banyan.tree.protocol.TreeMessage;
 import java.util.List;
-import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /** The messages of a {@link StreamingActor}. */
 sealed interface GroupCommand {
@@ -16,9 +13,6 @@ sealed interface GroupCommand {
     /** The tree builder proposes parents. */
     record CandidatesOffered(List<Candidate> nearestFirst) implements GroupCommand {}
 
-    /** A tree message has arrived over the control channel. */
-    record TreeMessageReceived(NodeId from, TreeMessage message) implements GroupCommand {}
-
     /** The tree builder reports an event. */
     record TreeChanged(TreeEvent event) implements GroupCommand {}
 
@@ -27,9 +21,6 @@ sealed interface GroupCommand {
 
     /** Leaves the group. If the node is stopping, partly received files stay on disk for its next start. */
     record Leave(boolean nodeStops) implements GroupCommand {}
-
-    /** The node's ActorSystem is about to be replaced: the actor stops, and its {@link GroupSession} continues. */
-    record HandOver(ActorRef<Done> replyTo) implements GroupCommand {}
 
     /** The session is over. */
     record Stop() implements GroupCommand {}

@@ -44,8 +44,7 @@ public interface GroupContext {
 
     /**
      * Runs an application's command on the event loop, in order with the application's other commands and its request
-     * to leave the group. Unlike {@link #runOnLoop}, the command waits while the node is rejoining or replacing its
-     * ActorSystem. Any thread.
+     * to leave the group. Unlike {@link #runOnLoop}, the command waits while the node is rejoining. Any thread.
      */
     void enqueue(Runnable command);
 

@@ -3,15 +3,14 @@ package dev.banyan.overlay.group;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.status.BuildVersion;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.net.link.LinkService;
 import dev.banyan.overlay.net.security.MessageSignatures;
 import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
-import dev.banyan.tree.protocol.TreeEvent;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -22,9 +21,7 @@ import java.util.function.LongSupplier;
  * @param self this node, with the incarnation of the session
  * @param dataAddress where the node accepts links, {@code host:port}
  * @param publisherNumbers the counter that numbers the node's publishers
- * @param treeListener receives the group's name and each change of its tree, on the event loop; must not block
  * @param giveUp stops the node, for the given reason; must not block
- * @param founder whether this node has no seeds and joins for the first time, so that no member can be older
  * @param seeded whether this node has a seed other than itself
  * @param starved tells whether this node is persistently short of CPU time; on a core node, also true if a tree
  *     neighbour is
@@ -33,12 +30,13 @@ public record GroupHost(
         NodeId self,
         String dataAddress,
         LinkService links,
+        NodeActors actors,
         GroupSettings settings,
         TransferSettings transferSettings,
         AtomicInteger publisherNumbers,
-        BiConsumer<String, TreeEvent> treeListener,
+
         Consumer<String> giveUp,
-        boolean founder,
+
         boolean seeded,
         LongSupplier nanoClock,
         BooleanSupplier starved,

@@ -4,7 +4,6 @@ import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
@@ -72,17 +71,17 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     private volatile boolean leftByApplication;
 
     /** Creates the first session, but does not start it; see {@link #start}. */
-    public GroupLifecycle(Wiring<F> wiring, GroupHost host, NodeActors system) {
+    public GroupLifecycle(Wiring<F> wiring, GroupHost host) {
         this.wiring = wiring;
-        this.session = new GroupSession<>(wiring, host, system, new SessionOwner());
+        this.session = new GroupSession<>(wiring, host, new SessionOwner());
         var _ = ended.thenRun(() -> placed.completeExceptionally(
                 new OverlayException("this node left group " + wiring.name() + " before it had joined the tree")));
     }
 
     /** Starts looking for a position in the tree. Call once. */
-    public void start(NodeActors system) {
+    public void start() {
         if (session.tryClaimStart()) {
-            session.start(system);
+            session.start();
         }
     }
 
@@ -113,20 +112,6 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     /** Whether {@link #stopped} has completed or is about to. */
     public boolean isStopped() {
         return ended.isDone();
-    }
-
-    /**
-     * Stops the group's actors because their ActorSystem is about to be replaced. Data keeps flowing; commands wait until {@link #resume}.
-     *
-     * @return completes when the actors have stopped
-     */
-    public CompletionStage<Done> suspend() {
-        return session.suspend();
-    }
-
-    /** Restarts the actors in a new ActorSystem. Those in the old one must have stopped. */
-    public void resume(NodeActors next) {
-        session.resume(next);
     }
 
     /** Leaves the group at the application's request, and deletes partial copies. */
@@ -219,7 +204,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             }
             delay = nextRejoinDelay();
         }
-        wiring.sessions().schedule(Duration.ZERO, system -> rejoin(system, cause, delay));
+        wiring.sessions().schedule(Duration.ZERO, () -> rejoin(cause, delay));
     }
 
     private synchronized Duration nextRejoinDelay() {
@@ -227,22 +212,21 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     }
 
     /** Creates the next session immediately, so that it queues the application's commands, and starts it after the delay. */
-    private void rejoin(NodeActors system, String cause, Duration delay) {
+    private void rejoin(String cause, Duration delay) {
         Optional<GroupSession<F>> next;
         try {
-            next = replaceSession(system);
+            next = replaceSession();
         } catch (RuntimeException e) {
             LOG.error("cannot rejoin group {}; retrying in {}", wiring.name(), Durations.format(delay), e);
             Duration nextDelay = nextRejoinDelay();
-            wiring.sessions().schedule(delay, current -> rejoin(current, cause, nextDelay));
+            wiring.sessions().schedule(delay, () -> rejoin(cause, nextDelay));
             return;
         }
-        next.ifPresent(
-                created -> wiring.sessions().schedule(delay, current -> startReplacement(created, current, cause)));
+        next.ifPresent(created -> wiring.sessions().schedule(delay, () -> startReplacement(created, cause)));
     }
 
     /** Creates a session and makes it the current one; empty if the group has been left meanwhile. */
-    private Optional<GroupSession<F>> replaceSession(NodeActors system) {
+    private Optional<GroupSession<F>> replaceSession() {
         synchronized (this) {
             // Check before nextHost(), which begins a new incarnation. If the application has left and joined again,
             // that would supersede the incarnation of the new membership.
@@ -255,7 +239,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             if (leaving) {
                 return Optional.empty();
             }
-            GroupSession<F> next = new GroupSession<>(wiring, host, system, new SessionOwner());
+            GroupSession<F> next = new GroupSession<>(wiring, host, new SessionOwner());
             sessionCount++;
             session = next;
             wiring.listener().replaced();
@@ -263,19 +247,19 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         }
     }
 
-    private void startReplacement(GroupSession<F> next, NodeActors system, String cause) {
+    private void startReplacement(GroupSession<F> next, String cause) {
         if (!next.tryClaimStart()) {
             return;
         }
         LOG.warn("rejoining group {} after a failure: {}", wiring.name(), cause);
         try {
             wiring.events().publish(new OverlayEvent.GroupRebuilt(Instant.now(), cause));
-            next.start(system);
+            next.start();
         } catch (RuntimeException e) {
             next.fail(e);
             return;
         }
-        wiring.sessions().schedule(STABLE_AFTER, _ -> markStableIfHealthy(next));
+        wiring.sessions().schedule(STABLE_AFTER, () -> markStableIfHealthy(next));
     }
 
     private void markStableIfHealthy(GroupSession<F> started) {

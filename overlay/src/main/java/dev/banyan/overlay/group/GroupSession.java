@@ -1,23 +1,16 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.TreeSnapshot;
-import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.engine.live.LiveStreams;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.events.EventConverter;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.net.actor.LoopDispatcher;
-import dev.banyan.overlay.net.actor.NodeActors;
-import dev.banyan.overlay.group.membership.EdgeChannel;
-import dev.banyan.overlay.group.membership.GroupAddress;
-import dev.banyan.overlay.group.membership.GroupContacts;
 import dev.banyan.overlay.group.membership.ReplaceableActorRef;
 import dev.banyan.overlay.group.survey.LastPlacement;
-import dev.banyan.overlay.group.survey.Positions;
-import dev.banyan.overlay.group.survey.SurveyMail;
-import dev.banyan.overlay.group.survey.SurveyResponder;
 import dev.banyan.overlay.group.survey.TreeSnapshots;
+import dev.banyan.overlay.net.actor.LoopDispatcher;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.net.link.OfferedLink;
 import dev.banyan.overlay.net.route.Destination;
 import dev.banyan.tree.actor.BuilderListener;
@@ -31,10 +24,8 @@ import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,10 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.Scheduler;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
  * One incarnation of this node in one group, from joining until it leaves or an internal error occurs: the event loop, the
@@ -82,21 +70,19 @@ public final class GroupSession<F extends GroupFeatures> {
     private final AtomicBoolean startDecided = new AtomicBoolean();
 
     private volatile List<NodeId> knownMembers = List.of();
-    private volatile NodeActors system;
+
     private volatile boolean crashed;
     private volatile boolean hasStarted;
-    /** Whether the node's ActorSystem is being replaced. */
-    private volatile boolean suspended;
 
     private volatile boolean left;
     private volatile boolean failed;
 
-    GroupSession(GroupLifecycle.Wiring<F> wiring, GroupHost host, NodeActors system, Owner owner) {
+    GroupSession(GroupLifecycle.Wiring<F> wiring, GroupHost host, Owner owner) {
         this.name = wiring.name();
         this.host = host;
         this.control = wiring.control();
         this.events = wiring.events();
-        this.system = system;
+
         this.owner = owner;
         GroupSettings settings = host.settings();
         this.treeBuilder = new ReplaceableActorRef<>("tree builder of group " + name, settings.rebuildBufferMessages());
@@ -114,73 +100,19 @@ public final class GroupSession<F extends GroupFeatures> {
     }
 
     /** Starts looking for a position in the tree. */
-    void start(NodeActors controlSystem) {
-        control.edges().open(host.self(), new EdgeInbox());
-        startActors(
-                controlSystem,
-                Optional.of(host.founder() ? Duration.ZERO : host.settings().settleTime()));
-    }
-
-    /** Starts the actors, for the first time or in a replacement ActorSystem. */
-    private void startActors(NodeActors controlSystem, Optional<Duration> discoveryWait) {
-        system = controlSystem;
-        suspended = false;
+    void start() {
         hasStarted = true;
-        control.setControlSystem(controlSystem);
-        ActorRef<TreeBuilder.Command> treeActor = controlSystem.spawn(
+        control.open(host.self(), new ControlInbox());
+        NodeActors actors = host.actors();
+        ActorRef<TreeBuilder.Command> treeActor = actors.spawn(
                 TreeBuilder.create(new TreeBuilder.Wiring(
                         host.self(), builder, control, new TreeBuilderListener(), host.nanoClock())),
-                GroupAddress.actorName(name, host.self()));
-        streaming.deliverTo(controlSystem.spawn(
-                StreamingActor.create(loop, treeActor, () -> suspended),
+                "tree." + name);
+        streaming.deliverTo(actors.spawn(
+                StreamingActor.create(loop, treeActor),
                 "streaming." + name,
-                LoopDispatcher.of(controlSystem.system(), loop.loop()).selector()));
+                LoopDispatcher.of(actors.system(), loop.loop()).selector()));
         treeBuilder.deliverTo(treeActor);
-        if (host.self().isEdge()) {
-            return;
-        }
-        controlSystem.spawn(
-                GroupContacts.create(
-                        new GroupContacts.Wiring(name, host.self(), treeActor, discoveryWait, this::contactsChanged)),
-                GroupAddress.contactsName(name));
-        controlSystem.spawn(
-                SurveyResponder.create(treeActor, this::position, lastPlacement),
-                GroupAddress.describerName(name, host.self()));
-    }
-
-    private void contactsChanged(List<NodeId> contacts) {
-        knownMembers = contacts;
-        streaming.tell(new GroupCommand.ContactsChanged(contacts));
-    }
-
-    /** See {@link GroupLifecycle#suspend}. */
-    CompletionStage<Done> suspend() {
-        if (!hasStarted || failed) {
-            return CompletableFuture.completedStage(Done.getInstance());
-        }
-        Duration timeout = NodeActors.ASK_TIMEOUT;
-        Scheduler scheduler = system.scheduler();
-        // Set first, so that the session does not end when its actors stop, for whatever reason.
-        suspended = true;
-        ActorRef<GroupCommand> streamingActor = streaming.startBuffering();
-        ActorRef<TreeBuilder.Command> treeActor = treeBuilder.startBuffering();
-        CompletionStage<Done> handedOver =
-                AskPattern.ask(streamingActor, GroupCommand.HandOver::new, timeout, scheduler);
-        return ListenerThreads.detach(handedOver)
-                .thenCompose(_ -> AskPattern.ask(treeActor, TreeBuilder.HandOver::new, timeout, scheduler));
-    }
-
-    /** See {@link GroupLifecycle#resume}. */
-    void resume(NodeActors next) {
-        system = next;
-        if (crashed || failed || !suspended || endReason.isDone()) {
-            return;
-        }
-        boolean knewOthers = knownMembers.stream().anyMatch(node -> !node.equals(host.self()));
-        startActors(
-                next,
-                knewOthers ? Optional.empty() : Optional.of(host.settings().settleTime()));
-        treeBuilder.tell(new TreeBuilder.FromHost(new Input.Tick()));
     }
 
     private final class LoopListener implements GroupLoop.Listener {
@@ -197,7 +129,7 @@ public final class GroupSession<F extends GroupFeatures> {
         @Override
         public void tellBuilder(Input input) {
             if (input instanceof Input.ContactsChanged contacts) {
-                control.edges().contactsChanged(contacts.oldestFirst());
+                control.contactsChanged(contacts.oldestFirst());
             }
             treeBuilder.tell(new TreeBuilder.FromHost(input));
         }
@@ -207,8 +139,8 @@ public final class GroupSession<F extends GroupFeatures> {
             if (crashed || left || failed) {
                 return;
             }
-            host.treeListener().accept(name, event);
-            control.edges().treeChanged(event);
+
+            control.treeChanged(event);
             EventConverter.of(event, Instant.now()).ifPresent(published -> {
                 lastPlacement.onEvent(published);
                 events.publish(published);
@@ -233,7 +165,7 @@ public final class GroupSession<F extends GroupFeatures> {
             failed = true;
             startDecided.set(true);
             stopActors();
-            control.edges().treeChanged(new TreeEvent.Left());
+            control.treeChanged(new TreeEvent.Left());
             owner.failed(cause);
         }
 
@@ -252,8 +184,13 @@ public final class GroupSession<F extends GroupFeatures> {
         }
     }
 
-    /** Called on the event loop of the links that carry tree messages (mail) to and from edge nodes. */
-    private final class EdgeInbox implements EdgeChannel.Inbox {
+    private final class ControlInbox implements ControlChannel.Inbox {
+        @Override
+        public void listed(List<NodeId> oldestFirst) {
+            knownMembers = oldestFirst;
+            streaming.tell(new GroupCommand.ContactsChanged(oldestFirst));
+        }
+
         @Override
         public void mail(TreeMail mail) {
             if (mail.message() instanceof AttachMessage) {
@@ -288,11 +225,6 @@ public final class GroupSession<F extends GroupFeatures> {
         }
 
         @Override
-        public void mailReceived(NodeId from, TreeMessage message) {
-            streaming.tell(new GroupCommand.TreeMessageReceived(from, message));
-        }
-
-        @Override
         public void eventOccurred(TreeEvent event) {
             streaming.tell(new GroupCommand.TreeChanged(event));
         }
@@ -324,11 +256,6 @@ public final class GroupSession<F extends GroupFeatures> {
     /** The message streams on the session's tree links. */
     public LiveStreams streams() {
         return loop.live();
-    }
-
-    /** The ActorSystem that the session runs in now. */
-    public NodeActors system() {
-        return system;
     }
 
     /** Accepts or refuses a link that a peer has dialled for this group. */
@@ -377,11 +304,6 @@ public final class GroupSession<F extends GroupFeatures> {
     /** The reason for this node's current position in the tree. */
     public LastPlacement lastPlacement() {
         return lastPlacement;
-    }
-
-    private CompletableFuture<SurveyMail.Description> position() {
-        return loop.ask(answer -> answer.complete(Positions.describe(
-                host.self(), loop.core().attachment(), host.links().counters())));
     }
 
     /** The members according to the membership service, including this node. */

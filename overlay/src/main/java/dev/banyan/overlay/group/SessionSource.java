@@ -1,8 +1,6 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.net.actor.NodeActors;
 import java.time.Duration;
-import java.util.function.Consumer;
 
 /** Provides what a node needs to rejoin a group, in a new {@link GroupSession}, after an internal error. */
 public interface SessionSource {
@@ -15,5 +13,5 @@ public interface SessionSource {
     GroupHost nextHost();
 
     /** Runs a task after a delay, on a thread that may block, unless the node stops first. The node joins no group while the task runs. Any thread. */
-    void schedule(Duration delay, Consumer<NodeActors> task);
+    void schedule(Duration delay, Runnable task);
 }

@@ -18,7 +18,7 @@ import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 /** Starts nodes in this JVM and partitions or kills them, for tests. Thread-safe. */
 @SuppressWarnings("deprecation") // the test mode of Pekko's Artery transport takes deprecated commands
 public final class FaultInjector {
-    /** The current ActorSystem of each core node. The map's monitor serializes all changes to the partition. */
+    /** The ActorSystem that runs each core node's cluster. The map's monitor serializes all changes to the partition. */
     private final Map<String, ActorSystem<?>> cores = new TreeMap<>();
 
     private final Map<String, String> publicAddresses = new ConcurrentHashMap<>();
@@ -32,14 +32,13 @@ public final class FaultInjector {
         Config config = settings.with("banyan.pekko.remote.artery.advanced.test-mode", true)
                 .config();
         OverlayNode node = NodeStartup.start(config, Optional.empty(), Map.of(), Network::new);
-        if (!node.settings().edge().isEdge()) {
-            node.followActorSystem(system -> {
-                synchronized (cores) {
-                    cores.put(node.name(), system);
-                    partitionControlChannels();
-                }
-            });
-        }
+        node.clusterService()
+                .ifPresent(cluster -> cluster.follow(system -> {
+                    synchronized (cores) {
+                        cores.put(node.name(), system);
+                        partitionControlChannels();
+                    }
+                }));
         return node;
     }
 

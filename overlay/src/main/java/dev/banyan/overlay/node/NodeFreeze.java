@@ -49,10 +49,13 @@ public final class NodeFreeze {
                     + ", because it shares threads with other nodes; turn banyan.light and banyan.link.shared off");
         }
         List<Executor> threads = new ArrayList<>(node.singleThreadExecutors());
-        ActorSystem<?> system = node.system();
-        for (String dispatcher : DISPATCHERS) {
-            threads.addAll(Collections.nCopies(
-                    DISPATCHER_THREADS, system.dispatchers().lookup(DispatcherSelector.fromConfig(dispatcher))));
+        List<ActorSystem<?>> systems = new ArrayList<>(List.of(node.system()));
+        node.clusterService().ifPresent(cluster -> systems.add(cluster.system()));
+        for (ActorSystem<?> system : systems) {
+            for (String dispatcher : DISPATCHERS) {
+                threads.addAll(Collections.nCopies(
+                        DISPATCHER_THREADS, system.dispatchers().lookup(DispatcherSelector.fromConfig(dispatcher))));
+            }
         }
         NodeFreeze freeze = new NodeFreeze();
         CountDownLatch occupied = new CountDownLatch(threads.size());

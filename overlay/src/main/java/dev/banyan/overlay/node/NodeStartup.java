@@ -82,7 +82,7 @@ final class NodeStartup {
                     ? List.of()
                     : RecordService.load(
                             RecordFiles.in(settings.stateDirectory().orElseThrow()), tls);
-            return start(settings, credentials, records, stateDirectory, ControlPlane.start(settings, tls, config));
+            return start(settings, credentials, records, stateDirectory, new ControlPlane(settings, config));
         } catch (IOException e) {
             release(tls, stateDirectory);
             throw new OverlayException(

@@ -20,7 +20,6 @@ import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.group.mail.MailService;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.membership.GroupAddress;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.group.records.RecordVisits;
@@ -41,6 +40,7 @@ import dev.banyan.overlay.net.security.MessageSignatures;
 import dev.banyan.overlay.net.security.NodeTls;
 import dev.banyan.overlay.node.config.EdgeSettings;
 import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.control.ClusterService;
 import dev.banyan.overlay.node.control.ControlPlane;
 import dev.banyan.overlay.node.control.StateDirectory;
 import dev.banyan.overlay.node.member.GroupMember;
@@ -78,13 +78,14 @@ public final class OverlayNode implements Overlay {
 
     private static final PauseLog PAUSE_LOG = new PauseLog();
 
-    private static final int CACHED_ACTOR_REFS_MAX = 10_000;
-
     private final NodeSettings settings;
     private final NodeId self;
     private final Optional<StateDirectory> stateDirectory;
     private final Optional<CertificateWatch> certificateWatch;
     private final NodeTrust trust;
+    /** Held while a session is created, because it may take a new incarnation. */
+    final Object joinLock = new Object();
+
     private long lastIncarnation;
     private volatile boolean hasLeftAnyGroup;
     /** Links are refused until this is set, because the link port opens before the node is fully constructed. */
@@ -137,6 +138,7 @@ public final class OverlayNode implements Overlay {
         nextIncarnation();
         this.links = startLinks(credentials.flatMap(NodeCredentials::enrolment));
         undo.accept(links::abort);
+        control.openCluster(tls, stateDirectory, dataAddress());
         this.self = control.nodeId(lastIncarnation, dataAddress());
         links.setSelf(self);
         this.disk = new DiskPool(settings.disk(), settings.name());
@@ -146,7 +148,7 @@ public final class OverlayNode implements Overlay {
         clock.start(timer, links);
         undo.accept(clock::stop);
 
-        this.cluster = control.cluster(stateDirectory, dataAddress());
+        this.cluster = control.cluster().map(ClusterService::directory);
         links.setStarvedCondition(clock::isStarved);
         this.trust = new NodeTrust(
                 new NodeTrust.Wiring(
@@ -266,7 +268,13 @@ public final class OverlayNode implements Overlay {
     void begin() {
         trust.exchange().catchUp();
         control.join(new ControlPlane.Node(
-                self, stateDirectory, clock, clock::isStarved, groups.values(), links, mail, this::stopOnFatalError));
+                self,
+                clock,
+                clock::isStarved,
+                event -> groups.values().forEach(group -> group.eventLog().publish(event)),
+                links,
+                mail,
+                this::stopOnFatalError));
         started = true;
         UnreachablePoll.start(timer, settings.edge().isEdge(), control, groups.values());
         NodeFeatures.resume(settings, services);
@@ -322,12 +330,18 @@ public final class OverlayNode implements Overlay {
         return settings;
     }
 
-    /**
-     * Calls {@code follower} with the current ActorSystem, and again with each one that replaces it. The calls can come
-     * from any thread, one at a time. Blocks while a replacement is in progress.
-     */
     public void followActorSystem(Consumer<ActorSystem<?>> follower) {
-        control.followActorSystem(follower);
+        follower.accept(system());
+    }
+
+    /** The ActorSystem that now runs this core node's Pekko Cluster. For tests and diagnostics. */
+    public ActorSystem<?> clusterSystem() {
+        return control.cluster().orElseThrow().system();
+    }
+
+    /** Empty on an edge node. */
+    Optional<ClusterService> clusterService() {
+        return control.cluster();
     }
 
     /** Returns the object that reloads the certificates; empty without TLS. */
@@ -404,11 +418,12 @@ public final class OverlayNode implements Overlay {
     }
 
     long unknownMessageCount() {
-        return control.unknownMessageCount();
+        return control.cluster().map(ClusterService::unknownMessageCount).orElse(0L);
     }
 
-    ActorSystem<?> system() {
-        return control.current().system();
+    /** The node's ActorSystem, which lasts as long as the node. */
+    public ActorSystem<?> system() {
+        return control.actors().system();
     }
 
     @Override
@@ -528,12 +543,14 @@ public final class OverlayNode implements Overlay {
                 throw new OverlayException("the group " + group + " cannot have a directory for its state: " + rule);
             });
         }
-        // Created under the lock of the control plane, so that a replacement of the ActorSystem includes the group.
-        GroupMember member = control.withCurrentSystem(system -> groups.compute(
-                group,
-                (name, known) -> known == null || known.lifecycle().isStopped()
-                        ? newMember(name, known != null || hasLeftAnyGroup, system)
-                        : known));
+        GroupMember member;
+        synchronized (joinLock) {
+            member = groups.compute(
+                    group,
+                    (name, known) -> known == null || known.lifecycle().isStopped()
+                            ? newMember(name, known != null || hasLeftAnyGroup)
+                            : known);
+        }
         applyLimits(List.of(member));
         applyTracer(member);
         return member;
@@ -541,28 +558,38 @@ public final class OverlayNode implements Overlay {
 
     /**
      * @param isRejoin whether the application has left a group before, perhaps this one. The node then needs a new
-     *     incarnation, because other members consider the old incarnation gone, and because Pekko keeps resolving a
-     *     reused actor path to the original, stopped actor
+     *     incarnation, because other members consider the old incarnation gone
      */
-    private GroupMember newMember(String group, boolean isRejoin, NodeActors system) {
-        ControlChannel channel = new ControlChannel(
-                group,
-                to -> settings.emulation().oneWayNanos(self.name(), to.name()),
-                timer,
-                CACHED_ACTOR_REFS_MAX,
-                mail.channel(
-                        group,
-                        core -> Optional.ofNullable(groups.get(group)).flatMap(member -> member.linkAddressOf(core))),
-                sender -> cluster.isPresent() && cluster.get().isOutdatedMember(sender.address()));
+    private GroupMember newMember(String group, boolean isRejoin) {
         Incarnations incarnations = new Incarnations(group);
         GroupMember member =
-                GroupMember.join(group, incarnations.newHost(isRejoin), services, incarnations, channel, system);
+                GroupMember.join(group, incarnations.newHost(isRejoin), services, incarnations, channel(group));
         member.lifecycle().stopped().thenRun(() -> {
             hasLeftAnyGroup = true;
             links.removeSelfInGroup(incarnations.current, group);
             var _ = removeWhenStopped(member);
         });
         return member;
+    }
+
+    private ControlChannel channel(String group) {
+        ControlChannel mailLinks = mail.channel(
+                group,
+                core -> Optional.ofNullable(groups.get(group))
+                        .flatMap(member -> member.linkAddressOf(core))
+                        .or(() -> control.cluster().flatMap(own -> own.linkAddressOf(core))));
+        return control.cluster()
+                .map(own -> own.channel(group, mailLinks, this::settleTime))
+                .orElse(mailLinks);
+    }
+
+    /** A node does not wait for other members if it has no seeds and joins for the first time, because none can be older. */
+    private Duration settleTime(NodeId session) {
+        boolean isFounder = session.equals(self)
+                && cluster.filter(CoreCluster::hasEdges).isEmpty()
+                && settings.seeds().isEmpty()
+                && stateDirectory.map(StateDirectory::members).orElse(List.of()).isEmpty();
+        return isFounder ? Duration.ZERO : settings.group().settleTime();
     }
 
     /** Supplies the {@link GroupHost} for each session of this node in one group, with a new incarnation for every rejoin. */
@@ -583,18 +610,11 @@ public final class OverlayNode implements Overlay {
                     current,
                     dataAddress(),
                     links,
+                    control.actors(),
                     settings.group(),
                     settings.transfer(),
                     publisherNumbers,
-                    control::treeChanged,
                     OverlayNode.this::stopOnFatalError,
-                    !isRejoin
-                            && cluster.filter(own -> !own.hasEdges()).isPresent()
-                            && settings.seeds().isEmpty()
-                            && stateDirectory
-                                    .map(StateDirectory::members)
-                                    .orElse(List.of())
-                                    .isEmpty(),
                     settings.edge().isEdge()
                             || settings.seeds().stream().anyMatch(seed -> !seed.equals(current.address())),
                     clock,
@@ -610,8 +630,15 @@ public final class OverlayNode implements Overlay {
         }
 
         @Override
-        public void schedule(Duration wait, Consumer<NodeActors> task) {
-            control.runLater(wait, task);
+        public void schedule(Duration wait, Runnable task) {
+            CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, Callbacks.POOL)
+                    .execute(() -> {
+                        synchronized (joinLock) {
+                            if (!isStopped()) {
+                                task.run();
+                            }
+                        }
+                    });
         }
     }
 

@@ -63,13 +63,13 @@ class ClusterLossTest {
             nodes.start("b", s -> impatient(s).with("banyan.control.port", ports.get(1)));
             awaitCluster(nodes, "a", "b");
             OverlayNode left = nodes.node("b");
-            ActorSystem<?> before = left.system();
+            ActorSystem<?> before = left.clusterSystem();
 
             nodes.node("a").crash();
             nodes.start("c", s -> impatient(s).withSeeds(List.of(left.controlAddress())));
 
             awaitCluster(nodes, "b", "c");
-            assertThat(left.system()).as("the control plane of b").isSameAs(before);
+            assertThat(left.clusterSystem()).as("the control plane of b").isSameAs(before);
         }
     }
 
@@ -129,13 +129,13 @@ class ClusterLossTest {
             nodes.start("b", s -> behind(toB, ports.get(1), s));
             awaitCluster(nodes, "a", "b");
             List<ActorSystem<?>> before =
-                    List.of(nodes.node("a").system(), nodes.node("b").system());
+                    List.of(nodes.node("a").clusterSystem(), nodes.node("b").clusterSystem());
 
             toA.cut();
             toB.cut();
             await("each is alone").until(() -> knows(nodes.node("a"), "a") && knows(nodes.node("b"), "b"));
             assertThat(List.<ActorSystem<?>>of(
-                            nodes.node("a").system(), nodes.node("b").system()))
+                            nodes.node("a").clusterSystem(), nodes.node("b").clusterSystem()))
                     .as("both go on")
                     .isEqualTo(before);
 
@@ -171,11 +171,11 @@ class ClusterLossTest {
 
     @SuppressWarnings("deprecation") // Artery's test mode takes the commands of the classic transport
     private static void dropMessages(OverlayNode one, OverlayNode other) {
-        var provider =
-                (RemoteActorRefProvider) ((ExtendedActorSystem) one.system().classicSystem()).provider();
+        var provider = (RemoteActorRefProvider)
+                ((ExtendedActorSystem) one.clusterSystem().classicSystem()).provider();
         provider.transport()
                 .managementCommand(new ThrottlerTransportAdapter.SetThrottle(
-                        other.system().address(),
+                        other.clusterSystem().address(),
                         ThrottlerTransportAdapter.bothDirection(),
                         ThrottlerTransportAdapter.blackholeThrottleMode()));
     }

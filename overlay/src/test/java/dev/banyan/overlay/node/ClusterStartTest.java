@@ -122,7 +122,7 @@ class ClusterStartTest {
             startWaitingSeedAndNode(nodes, founderPort);
 
             UniqueAddress other =
-                    Cluster.get(nodes.node(to).system()).selfMember().uniqueAddress();
+                    Cluster.get(nodes.node(to).clusterSystem()).selfMember().uniqueAddress();
             transport(nodes.node(from)).quarantine(other.address(), Option.apply(other.longUid()), "test");
             nodes.start("c", s -> impatient(s).withSeeds(List.of()).with("banyan.control.port", founderPort));
 
@@ -143,14 +143,15 @@ class ClusterStartTest {
 
     private static boolean hasShakenHands(Nodes nodes, String from, String to) {
         return transport(nodes.node(from))
-                .association(Cluster.get(nodes.node(to).system()).selfMember().address())
+                .association(
+                        Cluster.get(nodes.node(to).clusterSystem()).selfMember().address())
                 .associationState()
                 .uniqueRemoteAddress()
                 .isDefined();
     }
 
     private static ArteryTransport transport(OverlayNode node) {
-        ExtendedActorSystem system = (ExtendedActorSystem) node.system().classicSystem();
+        ExtendedActorSystem system = (ExtendedActorSystem) node.clusterSystem().classicSystem();
         return (ArteryTransport) ((RemoteActorRefProvider) system.provider()).transport();
     }
 }

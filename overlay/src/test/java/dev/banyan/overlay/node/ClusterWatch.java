@@ -15,7 +15,7 @@ final class ClusterWatch {
     private final List<ClusterEvent.MemberEvent> seen = new CopyOnWriteArrayList<>();
 
     ClusterWatch(OverlayNode at) {
-        ActorSystem<?> system = at.system();
+        ActorSystem<?> system = at.clusterSystem();
         ActorRef<ClusterEvent.MemberEvent> watcher = system.systemActorOf(
                 Behaviors.receiveMessage(event -> {
                     seen.add(event);

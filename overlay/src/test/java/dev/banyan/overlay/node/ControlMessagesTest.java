@@ -14,7 +14,6 @@ import dev.banyan.overlay.group.membership.GroupContacts;
 import dev.banyan.overlay.group.membership.Membership;
 import dev.banyan.overlay.group.membership.core.ClusterSize;
 import dev.banyan.overlay.group.membership.core.CoreGreeting;
-import dev.banyan.overlay.group.survey.SurveyMail;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.config.PekkoConfig;
 import dev.banyan.tree.actor.Damage;
@@ -33,7 +32,6 @@ import java.nio.file.Files;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -67,7 +65,8 @@ class ControlMessagesTest {
     static void start() {
         Config config = Nodes.settings("self").config();
         Config pekko = ConfigFactory.parseString("pekko.actor.provider = local")
-                .withFallback(PekkoConfig.of(NodeSettings.from(Section.at(config, "banyan")), 0, config));
+                .withFallback(PekkoConfig.ofCluster(
+                        NodeSettings.from(Section.at(config, "banyan")), 0, "127.0.0.1:1", config));
         system = ActorSystem.create("messages", ActorSystemSetup.create(BootstrapSetup.create(pekko), UNKNOWN));
     }
 
@@ -157,33 +156,7 @@ class ControlMessagesTest {
                 new Membership.GroupsAsked(asker.narrow()),
                 new Membership.GroupsTold(List.of("main", "logs")),
                 new GroupContacts.MembersAsked(asker.narrow()),
-                new GroupContacts.MembersTold(List.of(PEER, SELF)),
-                new SurveyMail.Describe(asker.narrow()),
-                new SurveyMail.Description(
-                        SELF,
-                        Optional.of(PEER),
-                        true,
-                        OptionalDouble.of(0.1),
-                        4,
-                        2,
-                        List.of(new SurveyMail.Neighbour(PEER, false, 1_000_000, 2, 3))),
-                new SurveyMail.Explain(asker.narrow()),
-                new SurveyMail.Explained(Optional.of(new SurveyMail.Change(
-                        1_700_000_000_000L,
-                        false,
-                        Optional.of("a"),
-                        Optional.of("b"),
-                        "CLOSER",
-                        false,
-                        "",
-                        1_000_000,
-                        2_000_000,
-                        0,
-                        Optional.of(new SurveyMail.Reason(
-                                "LEAST_COST",
-                                Optional.empty(),
-                                2_000_000,
-                                List.of(new SurveyMail.Option("a", "FORMER", 3, 4, 5))))))));
+                new GroupContacts.MembersTold(List.of(PEER, SELF)));
     }
 
     /** Each line has the serializer's identifier, the manifest and the bytes. A message that has gained an optional field since also has its current bytes. */

@@ -11,14 +11,7 @@ import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.status.BuildVersion;
-import dev.banyan.overlay.group.survey.ControlSurvey;
-import dev.banyan.overlay.node.member.GroupMember;
-import dev.banyan.tree.actor.TreeMail;
-import dev.banyan.tree.attach.AttachMessage;
-import dev.banyan.tree.protocol.NodeId;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,22 +75,15 @@ class ControlPlaneTest {
             Path file = nodes.file("payload.bin", 12_000_000);
             Transfer transfer = party.at("a").send(file, Nodes.SLOWLY);
             party.awaitBegun(chain.get(2), 0.05);
-            var former = downed.system();
-            CompletableFuture<ActorSystem<?>> followed = new CompletableFuture<>();
-            downed.member("g").eventLog().addSynchronousListener(event -> {
-                if (event instanceof OverlayEvent.ControlLost) {
-                    new Thread(() -> downed.followActorSystem(followed::complete)).start();
-                }
-            });
+            var former = downed.clusterSystem();
+            ActorSystem<?> own = downed.system();
 
-            Cluster.get(nodes.node("a").system())
+            Cluster.get(nodes.node("a").clusterSystem())
                     .manager()
                     .tell(new Down(AddressFromURIString.parse("pekko://banyan@" + downed.controlAddress())));
 
-            await("another ActorSystem at " + downed).until(() -> downed.system() != former);
-            assertThat(followed.get(SOON.toSeconds(), TimeUnit.SECONDS))
-                    .as("what somebody starts in meanwhile")
-                    .isSameAs(downed.system());
+            await("another ActorSystem at " + downed).until(() -> downed.clusterSystem() != former);
+            assertThat(downed.system()).isSameAs(own);
             transfer.limit(0);
             awaitMembers(downed, 4);
             awaitMembers(nodes.node("a"), 4);
@@ -124,11 +110,11 @@ class ControlPlaneTest {
             nodes.party("g");
             OverlayNode downed = nodes.node("b");
             awaitMembers(downed, 2);
-            WeakReference<Object> former = new WeakReference<>(downed.system().classicSystem());
-            sendFromThisThread(
-                    downed.member("g"), nodes.node("a").member("g").memberIds().get(0));
-
-            Cluster.get(downed.system()).manager().tell(new Down(downed.system().address()));
+            WeakReference<Object> former =
+                    new WeakReference<>(downed.clusterSystem().classicSystem());
+            Cluster.get(downed.clusterSystem())
+                    .manager()
+                    .tell(new Down(downed.clusterSystem().address()));
 
             await("the former ActorSystem is collected")
                     .pollInterval(Duration.ofSeconds(1))
@@ -137,15 +123,6 @@ class ControlPlaneTest {
                         return former.refersTo(null);
                     });
         }
-    }
-
-    /** The test's thread stands in for an event loop, which also outlives the ActorSystem. */
-    private static void sendFromThisThread(GroupMember sender, NodeId to) {
-        NodeActors system = sender.lifecycle().session().system();
-        ControlChannel channel = new ControlChannel("g", node -> 0, null, 1, null, node -> false);
-        channel.setControlSystem(system);
-        channel.send(new TreeMail(to, to, new AttachMessage.ProbeRequest(1)));
-        Nodes.answer(() -> new ControlSurvey(system, "g", SOON).askMemberCount(to));
     }
 
     @Test
@@ -191,7 +168,7 @@ class ControlPlaneTest {
             nodes.start("a", ControlPlaneTest::downingNobody);
             awaitMembers(nodes.node("a"), 1);
             nodes.start("b", settings -> settings);
-            Cluster joining = Cluster.get(nodes.node("b").system());
+            Cluster joining = Cluster.get(nodes.node("b").clusterSystem());
             // It is let in within a second or so after that.
             await("b is known to the cluster")
                     .pollInterval(Duration.ofMillis(1))
@@ -210,12 +187,12 @@ class ControlPlaneTest {
             nodes.start("a", ControlPlaneTest::downingNobody);
             awaitMembers(nodes.node("a"), 1);
             int listening = FreePorts.next();
-            int advertised = slowLine(nodes.node("a").system(), listening);
+            int advertised = slowLine(nodes.node("a").clusterSystem(), listening);
             nodes.start(
                     "b",
                     settings -> settings.with("banyan.control.port", listening)
                             .with("banyan.control.advertised-port", advertised));
-            Cluster cluster = Cluster.get(nodes.node("a").system());
+            Cluster cluster = Cluster.get(nodes.node("a").clusterSystem());
             await("b is known to the cluster")
                     .pollInterval(Duration.ofMillis(1))
                     .until(() -> cluster.state().members().size() == 2);

@@ -27,7 +27,7 @@ class EmbeddedIsolationTest {
 
     private static Config pekkoOf(OverlaySettings settings) {
         Config config = settings.withName("a").config();
-        return PekkoConfig.of(NodeSettings.from(Section.at(config, "banyan")), 0, config);
+        return PekkoConfig.ofCluster(NodeSettings.from(Section.at(config, "banyan")), 0, "127.0.0.1:1", config);
     }
 
     @Test

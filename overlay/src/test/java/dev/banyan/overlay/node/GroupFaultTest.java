@@ -15,7 +15,6 @@ import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
-import dev.banyan.overlay.group.membership.GroupAddress;
 import dev.banyan.overlay.node.member.CoreFault;
 import dev.banyan.tree.actor.TreeBuilder;
 import java.nio.file.Path;
@@ -135,8 +134,8 @@ class GroupFaultTest {
         try (Nodes nodes = new Nodes(directory).startAll(List.of("a", "b"), s -> s)) {
             Nodes.Party party = nodes.party("g");
             OverlayNode node = nodes.node("b");
-            ActorRef<TreeBuilder.Command> builder = ActorRefResolver.get(node.system())
-                    .resolveActorRef(GroupAddress.treeBuilderPath(node.system().name(), "g", node.id()));
+            ActorRef<TreeBuilder.Command> builder =
+                    ActorRefResolver.get(node.system()).resolveActorRef("/user/tree.g");
 
             builder.tell(new TreeBuilder.Stop());
 
@@ -195,12 +194,12 @@ class GroupFaultTest {
             OverlayNode node = nodes.node("b");
             CompletableFuture<Group> joined = new CompletableFuture<>();
 
-            // The follower holds the lock of the control plane, so the automatic rejoin runs only after the new join.
-            node.followActorSystem(system -> {
+            // Under this lock, the automatic rejoin runs only after the new join.
+            synchronized (node.joinLock) {
                 assertThat(CoreFault.handled(group, "as a test wants it")).succeedsWithin(SOON);
                 assertThat(group.leave()).succeedsWithin(SOON);
                 node.member("g").joined().thenAccept(joined::complete);
-            });
+            }
 
             join(join(joined).awaitMembers(2, SOON));
         }

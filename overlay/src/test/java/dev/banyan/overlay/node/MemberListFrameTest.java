@@ -35,7 +35,7 @@ class MemberListFrameTest {
     void theListOfAllMembersFitsOneFrame() {
         try (Nodes nodes = new Nodes(directory)) {
             nodes.start("a", settings -> settings);
-            ActorSystem<?> system = nodes.node("a").system();
+            ActorSystem<?> system = nodes.node("a").clusterSystem();
             long frameBytes = system.settings().config().getBytes("pekko.remote.artery.advanced.maximum-frame-size");
             byte[] message = SerializationExtension.get(Adapter.toClassic(system))
                     .serialize(members(system))

@@ -47,7 +47,7 @@ class OlderNodeTest {
     /** The control plane of an older node, which is in no cluster yet. */
     private static ActorTestKit older() {
         Config config = Nodes.settings("older").config();
-        Config pekko = PekkoConfig.of(NodeSettings.from(Section.at(config, "banyan")), 0, config)
+        Config pekko = PekkoConfig.ofCluster(NodeSettings.from(Section.at(config, "banyan")), 0, "127.0.0.1:1", config)
                 .withoutPath(JoinCheck.KEY)
                 .withValue(CHECK, ConfigFactory.parseString("x = \"\"").getValue("x"));
         return ActorTestKit.create("banyan", pekko);

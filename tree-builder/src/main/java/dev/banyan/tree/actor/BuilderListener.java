@@ -1,18 +1,13 @@
 package dev.banyan.tree.actor;
 
 import dev.banyan.tree.protocol.Candidate;
-import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
-import dev.banyan.tree.protocol.TreeMessage;
 import java.util.List;
 
 /** Receives the output of a {@link TreeBuilder}. Called on the actor's thread; must not block. */
 public interface BuilderListener {
     /** Reports nearby members as candidate parents, nearest first. The list replaces the previous one. */
     void candidatesChanged(List<Candidate> nearestFirst);
-
-    /** Forwards a peer's {@link dev.banyan.tree.attach.AttachMessage}, which the builder does not handle itself. */
-    void mailReceived(NodeId from, TreeMessage message);
 
     /** Reports an event of the builder that should be shown to the node's operator. */
     void eventOccurred(TreeEvent event);

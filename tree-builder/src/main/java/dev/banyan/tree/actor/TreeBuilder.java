@@ -1,14 +1,11 @@
 package dev.banyan.tree.actor;
 
-import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.member.BuilderCore;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.function.LongSupplier;
-import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -17,8 +14,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The actor that runs one group's tree builder ({@link BuilderCore}), which finds candidate parents. It forwards each
- * {@link AttachMessage} to the {@link dev.banyan.tree.attach.Attachment}, which selects the parent. The attachment and
+ * The actor that runs one group's tree builder ({@link BuilderCore}), which finds candidate parents. The {@link
+ * dev.banyan.tree.attach.Attachment} selects the parent among them. The attachment and
  * the group's connections run on the group's event loop, so slow work in this actor does not delay them.
  */
 public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
@@ -30,13 +27,6 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
 
     /** Stops the actor because this node has left the group. */
     public record Stop() implements Command {}
-
-    /**
-     * Stops the actor because the node's ActorSystem is about to be replaced. The {@link BuilderCore} keeps its state
-     * for an actor in the new system. The caller must send that actor an {@link Input.Tick} first, so that the actor starts
-     * its timer.
-     */
-    public record HandOver(ActorRef<Done> replyTo) implements Command {}
 
     private record Wake() implements Command {}
 
@@ -69,28 +59,11 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(TreeMail.class, this::onMail)
+                .onMessage(TreeMail.class, mail -> step(new Input.Received(mail.from(), mail.message())))
                 .onMessage(FromHost.class, m -> step(m.input()))
                 .onMessage(Wake.class, _ -> onWake())
-                .onMessage(HandOver.class, this::onHandOver)
                 .onMessage(Stop.class, _ -> Behaviors.stopped())
                 .build();
-    }
-
-    private Behavior<Command> onHandOver(HandOver handOver) {
-        handOver.replyTo().tell(Done.getInstance());
-        return Behaviors.stopped();
-    }
-
-    private Behavior<Command> onMail(TreeMail mail) {
-        if (!mail.to().equals(wiring.self()) || !wiring.post().accepts(mail.from())) {
-            return this;
-        }
-        if (mail.message() instanceof AttachMessage) {
-            wiring.group().mailReceived(mail.from(), mail.message());
-            return this;
-        }
-        return step(new Input.Received(mail.from(), mail.message()));
     }
 
     private Behavior<Command> onWake() {

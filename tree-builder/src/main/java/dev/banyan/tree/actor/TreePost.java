@@ -1,15 +1,8 @@
 package dev.banyan.tree.actor;
 
-import dev.banyan.tree.protocol.NodeId;
-
 /** Carries tree messages between nodes. Delivers at most once, and in order for each pair of nodes. Thread-safe. */
 @FunctionalInterface
 public interface TreePost {
     /** Sends the message to the {@link TreeBuilder} of the same group on the node {@link TreeMail#to}. */
     void send(TreeMail mail);
-
-    /** Whether messages from the sender are accepted; the {@link TreeBuilder} drops all others. Must not block. */
-    default boolean accepts(NodeId sender) {
-        return true;
-    }
 }

@@ -2,9 +2,9 @@ package dev.banyan.tree.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.member.BuilderCore;
 import dev.banyan.tree.member.BuilderProtocol;
+import dev.banyan.tree.nice.NiceMessage;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
@@ -20,36 +20,27 @@ import org.junit.jupiter.api.Test;
 class TreeBuilderTest {
     private static final NodeId SELF = new NodeId("self", 1, "self:1");
     private static final NodeId PEER = new NodeId("peer", 1, "peer:1");
-    private static final NodeId REFUSED = new NodeId("refused", 1, "refused:1");
 
-    private final List<NodeId> senders = new ArrayList<>();
+    private final List<TreeMail> sent = new ArrayList<>();
 
     @Test
-    void dropsMailThatTheControlChannelDoesNotAccept() {
-        BuilderCore core = new BuilderCore(BuilderProtocol.NICE, new IdleBuilder());
+    void passesMailToItsProtocolAndSendsTheResponseToTheSender() {
+        BuilderCore core = new BuilderCore(BuilderProtocol.NICE, new Echo());
         BehaviorTestKit<TreeBuilder.Command> actor = BehaviorTestKit.create(
-                TreeBuilder.create(new TreeBuilder.Wiring(SELF, core, new Post(), new Listener(), () -> 0)));
+                TreeBuilder.create(new TreeBuilder.Wiring(SELF, core, sent::add, new Listener(), () -> 0)));
+        TreeMessage message = new NiceMessage.Probe(1);
 
-        actor.run(new TreeMail(REFUSED, SELF, new AttachMessage.ProbeRequest(1)));
-        actor.run(new TreeMail(PEER, SELF, new AttachMessage.ProbeRequest(1)));
+        actor.run(new TreeMail(PEER, SELF, message));
 
-        assertThat(senders).containsExactly(PEER);
+        assertThat(sent).containsExactly(new TreeMail(SELF, PEER, message));
     }
 
-    private static final class Post implements TreePost {
-        @Override
-        public void send(TreeMail mail) {}
-
-        @Override
-        public boolean accepts(NodeId sender) {
-            return !sender.equals(REFUSED);
-        }
-    }
-
-    private static final class IdleBuilder implements TreeProtocol {
+    private static final class Echo implements TreeProtocol {
         @Override
         public List<Effect> handle(long nowNanos, Input input) {
-            return List.of();
+            return input instanceof Input.Received received
+                    ? List.of(new Effect.Send(received.from(), received.message()))
+                    : List.of();
         }
 
         @Override
@@ -58,14 +49,9 @@ class TreeBuilderTest {
         }
     }
 
-    private final class Listener implements BuilderListener {
+    private static final class Listener implements BuilderListener {
         @Override
         public void candidatesChanged(List<Candidate> nearestFirst) {}
-
-        @Override
-        public void mailReceived(NodeId from, TreeMessage message) {
-            senders.add(from);
-        }
 
         @Override
         public void eventOccurred(TreeEvent event) {}

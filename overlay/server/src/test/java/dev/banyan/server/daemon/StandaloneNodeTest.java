@@ -49,9 +49,9 @@ class StandaloneNodeTest {
                 // A directory that is not empty makes the write fail, also for root.
                 Files.createDirectories(state.resolve(AdminFiles.ADDRESS + AtomicFile.TEMPORARY_SUFFIX + "/entry"));
 
-                seed.followActorSystem(system -> Cluster.get(system)
+                Cluster.get(seed.clusterSystem())
                         .manager()
-                        .tell(new Down(AddressFromURIString.parse("pekko://banyan@" + address))));
+                        .tell(new Down(AddressFromURIString.parse("pekko://banyan@" + address)));
 
                 await().until(() -> node.ended().toCompletableFuture().isDone()
                         || node.group().journal().stream().anyMatch(OverlayEvent.ControlRestored.class::isInstance));

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Encodes and decodes the frames of mail links, which carry the control messages to and from edge nodes. No frame
+ * Encodes and decodes the frames of mail links, which carry the control messages. No frame
  * contains the name or address of its sender: both come from the link's verified handshake. Thread-safe.
  */
 final class MailCodec {

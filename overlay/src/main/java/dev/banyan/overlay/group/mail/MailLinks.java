@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link MailPool} on real mail links, which carry the control messages of edge nodes. All mail links share one
+ * Runs a {@link MailPool} on real mail links, which carry the control messages. All mail links share one
  * file-transfer event loop, so that control traffic and its TLS handshakes never delay tree links. Methods run on that
  * loop unless noted.
  */

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group.mail;
 
-import dev.banyan.overlay.group.membership.EdgeChannel;
+import dev.banyan.overlay.group.membership.ControlChannel;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.group.seed.core.RememberedNetwork;
 import dev.banyan.overlay.group.seed.core.SeedAddress;
@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries mail (control messages to and from edge nodes), and runs the {@link SeedCore}. Callable from any thread; the
+ * Carries mail (control messages), and runs the {@link SeedCore}. Callable from any thread; the
  * state is confined to one event loop.
  */
 public final class MailService {
@@ -61,7 +61,7 @@ public final class MailService {
      */
     public record Status(String waitsFor, Optional<String> refusal) {}
 
-    private record Session(NodeId self, EdgeChannel.Inbox inbox) {}
+    private record Session(NodeId self, ControlChannel.Inbox inbox) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(MailService.class);
 
@@ -95,9 +95,9 @@ public final class MailService {
     /**
      * Creates a group's access to the mail links and the seeds.
      *
-     * @param linkAddresses looks up a core node's link address in the group's member table; must not block
+     * @param linkAddresses looks up a core node's link address in the group's member table or the cluster; must not block
      */
-    public EdgeChannel channel(String group, Function<NodeId, Optional<String>> linkAddresses) {
+    public ControlChannel channel(String group, Function<NodeId, Optional<String>> linkAddresses) {
         return new Channel(group, linkAddresses);
     }
 
@@ -163,13 +163,19 @@ public final class MailService {
         }
     }
 
-    private final class Channel implements EdgeChannel {
+    private final class Channel implements ControlChannel {
         private final String group;
         private final Function<NodeId, Optional<String>> linkAddresses;
+        private volatile boolean isCut;
 
         Channel(String group, Function<NodeId, Optional<String>> linkAddresses) {
             this.group = group;
             this.linkAddresses = linkAddresses;
+        }
+
+        @Override
+        public void cut() {
+            isCut = true;
         }
 
         @Override
@@ -185,6 +191,9 @@ public final class MailService {
 
         @Override
         public void send(TreeMail mail) {
+            if (isCut) {
+                return;
+            }
             MailCodec.Encoded frame = MailCodec.encode(group, mail);
             links.later(() -> {
                 if (!stopped) {

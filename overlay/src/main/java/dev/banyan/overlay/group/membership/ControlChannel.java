@@ -1,114 +1,39 @@
 package dev.banyan.overlay.group.membership;
 
-import dev.banyan.overlay.net.actor.NodeActors;
-import dev.banyan.tree.actor.TreeBuilder;
 import dev.banyan.tree.actor.TreeMail;
 import dev.banyan.tree.actor.TreePost;
 import dev.banyan.tree.protocol.NodeId;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.jspecify.annotations.Nullable;
+import dev.banyan.tree.protocol.TreeEvent;
+import java.util.List;
 
-/**
- * Sends the tree messages of one group. Between two core nodes, they travel over Pekko remoting, after any emulated
- * delay. Messages from or to an edge node travel over mail links.
- */
-public final class ControlChannel implements TreePost {
+/** One group's access to the mail links, to the seeds and, on a core node, to the cluster. Any thread; no method blocks. */
+public interface ControlChannel extends TreePost {
+    /** Receives the input of one session of the group. Called on any thread; must not block. */
+    interface Inbox {
+        void mail(TreeMail mail);
 
-    /** An ActorSystem and the references it resolved. */
-    private record SystemWithRefs(
-            NodeActors control, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> refs) {}
+        /** The cluster's list of the group's core nodes has changed. It includes this node. Not called on an edge node. */
+        void listed(List<NodeId> oldestFirst);
 
-    private final String group;
-    private final ToLongFunction<NodeId> delayNanos;
-    private final ScheduledExecutorService delayTimer;
-    private final int cachedRefsMax;
-    private final EdgeChannel edges;
-    private final Predicate<NodeId> isRefused;
-    private volatile @Nullable SystemWithRefs activeSystem;
-    private volatile boolean isCut;
+        /** A seed has named members of the group. */
+        void introduced(List<NodeId> members);
 
-    /**
-     * Creates a channel that has no ActorSystem yet.
-     *
-     * @param delayNanos the emulated one-way delay to a node, for tests; 0 for none
-     * @param delayTimer must have a single thread, so that messages with equal delays keep their order
-     * @param cachedRefsMax the capacity of the cache of resolved references
-     * @param isRefused selects the senders whose messages are dropped; must not block
-     */
-    public ControlChannel(
-            String group,
-            ToLongFunction<NodeId> delayNanos,
-            ScheduledExecutorService delayTimer,
-            int cachedRefsMax,
-            EdgeChannel edges,
-            Predicate<NodeId> isRefused) {
-        this.group = group;
-        this.delayNanos = delayNanos;
-        this.delayTimer = delayTimer;
-        this.cachedRefsMax = cachedRefsMax;
-        this.edges = edges;
-        this.isRefused = isRefused;
+        /** Reports this node's public address behind NAT; empty if the node is not behind NAT. */
+        void natTested(String publicAddress);
+
+        /** This node's dial to the peer has succeeded, and the messages queued for it have just been sent. */
+        void connected(NodeId peer);
     }
 
-    /** The group's access to mail links and seeds. */
-    public EdgeChannel edges() {
-        return edges;
-    }
+    /** Starts a session, which lasts until this node leaves the tree. It replaces the previous session. */
+    void open(NodeId self, Inbox inbox);
 
-    /** Sends through this ActorSystem from now on. */
-    public void setControlSystem(NodeActors control) {
-        activeSystem = new SystemWithRefs(control, new ConcurrentHashMap<>());
-    }
+    /** Reports a change of this node's position in the tree. {@link TreeEvent.Left} ends the session. */
+    void treeChanged(TreeEvent event);
 
-    @Override
-    // Control messages are delivered at most once, so a failure needs no handling.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    public void send(TreeMail mail) {
-        if (mail.from().isEdge() || mail.to().isEdge()) {
-            if (!isCut) {
-                edges.send(mail);
-            }
-            return;
-        }
-        long nanos = delayNanos.applyAsLong(mail.to());
-        if (nanos == 0) {
-            sendOverRemoting(mail);
-        } else if (!delayTimer.isShutdown()) {
-            delayTimer.schedule(() -> sendOverRemoting(mail), nanos, TimeUnit.NANOSECONDS);
-        }
-    }
-
-    @Override
-    public boolean accepts(NodeId sender) {
-        return !isRefused.test(sender);
-    }
+    /** Reports the group's contacts, oldest first. */
+    void contactsChanged(List<NodeId> contacts);
 
     /** Drops all outgoing messages from now on, so that peers see this node as dead. */
-    public void cut() {
-        isCut = true;
-    }
-
-    private void sendOverRemoting(TreeMail mail) {
-        SystemWithRefs current = activeSystem;
-        if (!isCut && current != null) {
-            refOf(current, mail.to()).tell(mail);
-        }
-    }
-
-    private ActorRef<TreeBuilder.Command> refOf(SystemWithRefs current, NodeId node) {
-        if (current.refs().size() >= cachedRefsMax) {
-            current.refs().clear();
-        }
-        NodeActors control = current.control();
-        return current.refs()
-                .computeIfAbsent(
-                        node,
-                        n -> control.resolve(
-                                GroupAddress.treeBuilderPath(control.system().name(), group, n)));
-    }
+    void cut();
 }

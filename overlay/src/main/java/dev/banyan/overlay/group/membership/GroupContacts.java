@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -64,7 +63,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     /**
      * The actor's collaborators.
      *
-     * @param tree the tree builder to register with the receptionist; this actor stops when the builder does
+     * @param addresses learns the link addresses of the listed nodes before the listener learns of the nodes
      * @param settle how long a node that knows no other member waits before it reports only itself; zero for the node
      *     that founds the cluster, and empty for a node that keeps its earlier contacts until it finds others
      * @param listener receives the group's core nodes whenever they change
@@ -72,7 +71,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     public record Wiring(
             String group,
             NodeId self,
-            ActorRef<TreeBuilder.Command> tree,
+            CoreAddresses addresses,
             Optional<Duration> settle,
             Consumer<List<NodeId>> listener) {}
 
@@ -104,16 +103,14 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         super(context);
         this.wiring = wiring;
         this.timers = timers;
-        this.serviceKey = ServiceKey.create(TreeBuilder.Command.class, "banyan-tree-" + wiring.group());
+        this.serviceKey = GroupAddress.serviceKey(wiring.group());
         this.search = new MemberSearch(wiring.self());
         this.mayReportAlone = wiring.settle().filter(Duration::isZero).isPresent();
         this.wasAdmitted = mayReportAlone;
-        context.watch(wiring.tree());
+
         ActorRef<Receptionist.Listing> listings =
                 context.messageAdapter(Receptionist.Listing.class, ReceptionistListed::new);
-        var receptionist = context.getSystem().receptionist();
-        receptionist.tell(Receptionist.register(serviceKey, wiring.tree()));
-        receptionist.tell(Receptionist.subscribe(serviceKey, listings));
+        context.getSystem().receptionist().tell(Receptionist.subscribe(serviceKey, listings));
         ActorRef<ClusterEvent.MemberEvent> memberEvents =
                 context.messageAdapter(ClusterEvent.MemberEvent.class, MemberChanged::new);
         Cluster.get(context.getSystem())
@@ -145,7 +142,6 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
                 .onMessage(AskAgain.class, _ -> onAskAgain())
                 .onMessage(MembersAsked.class, this::onMembersAsked)
                 .onMessage(MembersTold.class, this::onMembersTold)
-                .onSignal(Terminated.class, _ -> Behaviors.stopped())
                 .build();
     }
 
@@ -159,6 +155,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     /** Updates the search, and schedules a reorder because the receptionist can list a node before its age is known. */
     private Behavior<Command> onMemberChanged(MemberChanged changed) {
         members.onEvent(changed.event());
+        wiring.addresses().onEvent(changed.event());
         String address = addressOf(changed.event().member());
         if (changed.event() instanceof ClusterEvent.MemberRemoved) {
             search.memberLost(address);
@@ -209,7 +206,8 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
 
     /** Asks the {@code GroupContacts} actor at an address. A node outside the group has no such actor, and does not answer. */
     private void ask(String address) {
-        String path = GroupAddress.contactsPath(getContext().getSystem().name(), wiring.group(), address);
+        String path =
+                GroupAddress.path(getContext().getSystem().name(), address, GroupAddress.contactsName(wiring.group()));
         ActorRefResolver.get(getContext().getSystem())
                 .<Command>resolveActorRef(path)
                 .tell(new MembersAsked(getContext().getSelf()));

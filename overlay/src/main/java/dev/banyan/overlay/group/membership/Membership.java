@@ -10,7 +10,6 @@ import dev.banyan.overlay.group.membership.core.PortState;
 import dev.banyan.overlay.group.membership.core.ReachabilitySnapshot;
 import dev.banyan.overlay.net.baseline.Baseline;
 import dev.banyan.overlay.net.baseline.ProbeScreen;
-import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.WireVersions;
 import java.net.Socket;
 import java.net.URI;
@@ -30,8 +29,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -61,12 +58,6 @@ import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 public final class Membership extends AbstractBehavior<Membership.Command> {
     public sealed interface Command {}
 
-    /** The tree of a group changed at this node. */
-    public record TreeChanged(String group, TreeEvent event) implements Command {}
-
-    /** Requests the current view. Local only, because it carries a future. */
-    public record GetView(CompletableFuture<MembershipView> answer) implements Command {}
-
     /**
      * The node is being stopped, and no longer tries to join.
      *
@@ -76,9 +67,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     /** Probes other members now, not at the next tick, to tell them a new {@link CoreGreeting#edgeEpoch}. */
     public record Synchronise() implements Command {}
-
-    /** Stops the actor before its ActorSystem is replaced. The {@link MembershipCore} is kept for the next actor. */
-    public record HandOver(ActorRef<Done> replyTo) implements Command {}
 
     /**
      * A discovery probe, which asks which cluster the receiver is in. This and {@link HailAnswered} are the first messages
@@ -182,6 +170,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      *
      * @param core outlives the actor; used by one actor at a time
      * @param host executes the effects that concern the whole node, on the actor's thread; must not block
+     * @param view receives the current view after each change, and at least once a second; must not block
      * @param starved whether the node is short of CPU time
      * @param tls tests a peer's certificate with a handshake, as in {@link SeedCheck#diagnose}; empty without TLS
      * @param predatesBaseline whether the core node at a control address and a link address runs a release before 0.3.0; see
@@ -190,7 +179,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     public record Wiring(
             MembershipCore core,
             CoreNodes coreNodes,
+            CoreAddresses addresses,
+            CoreGroups groups,
             Consumer<MembershipEffect.NodeEffect> host,
+            Consumer<MembershipView> view,
             LongSupplier nanoClock,
             BooleanSupplier starved,
             Optional<Function<Socket, Optional<String>>> tls,
@@ -203,9 +195,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private static final int ADDRESS_CHARS_MAX = 253 + 1 + 5;
 
     private static final int PORT_MAX = 65_535;
-
-    private static final String NAME_ROLE_PREFIX = "name:";
-    private static final String PROTOCOL_ROLE_PREFIX = "protocol:";
 
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
@@ -230,6 +219,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private int earlyTicksLeft = EARLY_TICKS;
     private boolean joinRequested;
+    /** Whether the core waits for the next ActorSystem, and so must get no input from this one. */
+    private boolean rebuilding;
 
     private Membership(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
         super(context);
@@ -259,6 +250,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         this.timers = timers;
         timers.startTimerWithFixedDelay(new Tick(), EARLY_TICK_INTERVAL);
         wiring.coreNodes().systemStarted();
+        wiring.core().setRoots(wiring.groups().roots());
         executeAll(wiring.core().started(now()));
     }
 
@@ -271,14 +263,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Membership(context, timers, wiring)));
     }
 
-    /** The roles by which members of the cluster know each other's node names and protocol versions. */
-    public static List<String> rolesOf(String nodeName) {
-        return List.of(NAME_ROLE_PREFIX + nodeName, PROTOCOL_ROLE_PREFIX + WireVersions.OWN.newest());
-    }
-
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
+                .onMessage(Command.class, _ -> rebuilding, _ -> Behaviors.stopped())
                 .onMessage(ClusterChanged.class, this::onClusterChanged)
                 .onMessage(FlushChanges.class, _ -> flushChanges())
                 .onMessage(RemovedFromCluster.class, _ -> onSelfRemoved())
@@ -287,8 +275,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(PortChecked.class, m -> executeAll(wiring.core().portChecked(now(), m.address(), m.state())))
                 .onMessage(Synchronise.class, _ -> probeUnsynchronisedPeers())
                 .onMessage(Tick.class, _ -> onTick())
-                .onMessage(TreeChanged.class, this::onTreeChanged)
-                .onMessage(GetView.class, this::onGetView)
                 .onMessage(Leaving.class, this::onLeaving)
                 .onMessage(
                         Hailed.class,
@@ -298,7 +284,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(GroupsAsked.class, this::onGroupsAsked)
                 .onMessage(GroupsTold.class, this::onGroupsTold)
                 .onMessage(Diagnosed.class, m -> executeAll(wiring.core().diagnosed(m.address(), m.obstacle())))
-                .onMessage(HandOver.class, this::onHandOver)
                 .build();
     }
 
@@ -308,6 +293,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private Behavior<Command> executeAll(List<MembershipEffect> pendingEffects) {
         pendingEffects.forEach(this::execute);
+        publishView();
         return this;
     }
 
@@ -319,7 +305,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             case MembershipEffect.Down down -> down(down);
             case MembershipEffect.DownSelf _ ->
                 cluster.manager().tell(new Down(cluster.selfMember().address()));
-            case MembershipEffect.NodeEffect forNode -> wiring.host().accept(forNode);
+            case MembershipEffect.NodeEffect forNode -> {
+                rebuilding |= forNode instanceof MembershipEffect.Rebuild;
+                wiring.host().accept(forNode);
+            }
             case MembershipEffect.Probe probe -> sendProbes(probe.addresses());
             case MembershipEffect.AskGroups ask ->
                 send(ask.addresses(), new GroupsAsked(getContext().getSelf()));
@@ -336,6 +325,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             timers.startTimerWithFixedDelay(new Tick(), TICK_INTERVAL);
         }
         long nowNanos = now();
+        core.setRoots(wiring.groups().roots());
         core.advanceTime(nowNanos, backlog.probe(nowNanos) || wiring.starved().getAsBoolean());
         Optional<ReachabilitySnapshot> reachability =
                 members.reachability(cluster.selfMember().address());
@@ -364,11 +354,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private Behavior<Command> onPeerStopped(PeerStopped event) {
         leaveAccelerator.peerStopped();
         stoppedPeers.stopped(ClusterMembers.hostPort(event.address()));
-        return this;
-    }
-
-    private Behavior<Command> onTreeChanged(TreeChanged changed) {
-        wiring.core().treeChanged(changed.group(), changed.event());
         return this;
     }
 
@@ -458,12 +443,13 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> onGroupsAsked(GroupsAsked asked) {
-        asked.replyTo().tell(new GroupsTold(List.copyOf(wiring.core().groups())));
+        asked.replyTo().tell(new GroupsTold(List.copyOf(wiring.groups().roots().keySet())));
         return this;
     }
 
     private Behavior<Command> onGroupsTold(GroupsTold response) {
         wiring.core().groupsReceived(response.groups());
+        publishView();
         return this;
     }
 
@@ -477,21 +463,15 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return this;
     }
 
-    private Behavior<Command> onHandOver(HandOver handOver) {
-        handOver.replyTo().tell(Done.getInstance());
-        return Behaviors.stopped();
-    }
-
-    private Behavior<Command> onGetView(GetView request) {
+    private void publishView() {
         MembershipCore core = wiring.core();
-        request.answer()
-                .complete(new MembershipView(
+        wiring.view()
+                .accept(new MembershipView(
                         core.isMember(),
                         core.describeWait(now()),
                         core.obstacle(),
                         core.peers(),
                         List.copyOf(core.othersGroups())));
-        return this;
     }
 
     private Behavior<Command> onClusterChanged(ClusterChanged changed) {
@@ -507,6 +487,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         members.onEvent(event);
         leaveAccelerator.onEvent(event);
         if (event instanceof ClusterEvent.MemberEvent about) {
+            wiring.addresses().onEvent(about);
             markChanged(about.member());
         } else if (event instanceof ClusterEvent.ReachabilityEvent about) {
             markChanged(about.member());
@@ -549,7 +530,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** @param self this node, if it is active */
     private static ClusterPeer peerOf(Member member, boolean reachable, Optional<Member> self) {
         return new ClusterPeer(
-                roleAfterPrefix(member, NAME_ROLE_PREFIX).orElse("?"),
+                MemberRoles.nameOf(member),
                 ClusterMembers.hostPort(member.address()),
                 member.status().toString(),
                 isActive(member),
@@ -558,22 +539,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 isActive(member) && self.filter(member::isOlderThan).isPresent(),
                 member.appVersion().version(),
                 Baseline.isOlderMember(
-                        roleAfterPrefix(member, PROTOCOL_ROLE_PREFIX)
-                                .filter(number -> number.matches("[0-9]{1,9}"))
-                                .map(Integer::valueOf)
-                                .orElse(0),
-                        member.appVersion().version()));
+                        MemberRoles.protocolOf(member), member.appVersion().version()));
     }
 
     private static boolean isActive(Member member) {
         return member.status().equals(MemberStatus.up()) || member.status().equals(MemberStatus.weaklyUp());
-    }
-
-    private static Optional<String> roleAfterPrefix(Member member, String prefix) {
-        return StreamSupport.stream(member.getRoles().spliterator(), false)
-                .filter(role -> role.startsWith(prefix))
-                .findFirst()
-                .map(role -> role.substring(prefix.length()));
     }
 
     private void join(MembershipEffect.Join effect) {
@@ -584,11 +554,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Address addressOf(String hostPort) {
-        return AddressFromURIString.parse(uriOf(hostPort));
-    }
-
-    private String uriOf(String hostPort) {
-        return "pekko://" + getContext().getSystem().name() + "@" + hostPort;
+        return AddressFromURIString.parse("pekko://" + getContext().getSystem().name() + "@" + hostPort);
     }
 
     private void down(MembershipEffect.Down effect) {
@@ -614,7 +580,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private void send(List<String> addresses, Command message) {
         ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
         for (String address : addresses) {
-            String path = uriOf(address) + "/user/" + ACTOR_NAME;
+            String path = GroupAddress.path(getContext().getSystem().name(), address, ACTOR_NAME);
             if (stoppedPeers.needsActorSelection(address)) {
                 getContext().getSystem().classicSystem().actorSelection(path).tell(message, null);
             } else {

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.group.membership;
 
-import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.membership.core.ClusterSize;
 import dev.banyan.tree.protocol.WireVersions;
 import java.io.IOException;
@@ -19,7 +18,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Diagnoses seeds by probing them as a joining node does, without joining. */
@@ -63,12 +65,12 @@ public final class SeedCheck {
         }
     }
 
-    private final NodeActors system;
+    private final ActorSystem<?> system;
     private final String self;
     private final InstantSource clock;
     private final Map<String, Diagnosis> diagnoses = new ConcurrentHashMap<>();
 
-    private SeedCheck(NodeActors system, String self, InstantSource clock) {
+    private SeedCheck(ActorSystem<?> system, String self, InstantSource clock) {
         this.system = system;
         this.self = self;
         this.clock = clock;
@@ -83,14 +85,14 @@ public final class SeedCheck {
      *     reason if a certificate is rejected
      */
     public static List<Diagnosis> diagnose(
-            NodeActors system,
+            ActorSystem<?> system,
             String self,
             List<String> addresses,
             Optional<Function<Socket, Optional<String>>> tlsHandshake,
             InstantSource clock) {
         List<String> checked = addresses.stream().limit(ADDRESSES_MAX).toList();
         SeedCheck check = new SeedCheck(system, self, clock);
-        ActorRef<Membership.Command> replyTo = system.spawn(
+        ActorRef<Membership.Command> replyTo = system.systemActorOf(
                 Behaviors.receive(Membership.Command.class)
                         .onMessage(Membership.HailAnswered.class, answer -> {
                             check.recordResponse(answer);
@@ -98,7 +100,8 @@ public final class SeedCheck {
                         })
                         .onAnyMessage(_ -> Behaviors.same())
                         .build(),
-                "seed-check");
+                "seed-check",
+                Props.empty());
         ExecutorService threads = Executors.newFixedThreadPool(Math.max(1, checked.size()));
         try {
             List<CompletableFuture<Diagnosis>> all = checked.stream()
@@ -143,11 +146,11 @@ public final class SeedCheck {
                 self,
                 noCluster,
                 Optional.of(new Membership.Greeting(WireVersions.OWN, noCluster, Optional.empty())));
-        ActorRef<Membership.Command> remote =
-                system.resolve("pekko://" + system.system().name() + "@" + address + "/user/" + Membership.ACTOR_NAME);
+        ActorSelection remote =
+                system.classicSystem().actorSelection(GroupAddress.path(system.name(), address, Membership.ACTOR_NAME));
         long attempts = TIMEOUT.dividedBy(PROBE_INTERVAL);
         for (int attempt = 0; attempt < attempts && !diagnoses.containsKey(address); attempt++) {
-            remote.tell(probe);
+            remote.tell(probe, null);
             Optional<String> rejection = attempt == CERTIFICATE_CHECK_ATTEMPT
                     ? tlsHandshake.flatMap(handshake -> ControlPort.certificateRejection(address, handshake))
                     : Optional.empty();

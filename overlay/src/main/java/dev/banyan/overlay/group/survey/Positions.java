@@ -18,44 +18,29 @@ public final class Positions {
 
     /** Returns this node's position. Call on the group's event loop; the cost does not depend on the size of the subtree. */
     public static TreeSurvey.Member of(NodeId self, Attachment tree, LinkCounters counters) {
-        return of(describe(self, tree, counters));
-    }
-
-    /** As {@link #of(NodeId, Attachment, LinkCounters)}, but as a message for Pekko remoting. */
-    public static SurveyMail.Description describe(NodeId self, Attachment tree, LinkCounters counters) {
         Map<String, LinkCounters.PeerBytes> trafficByPeer = counters.peers();
-        List<SurveyMail.Neighbour> neighbours = new ArrayList<>();
+        List<TreeSurvey.Neighbour> neighbours = new ArrayList<>();
         tree.parent().ifPresent(parent -> neighbours.add(neighbour(parent, false, tree, trafficByPeer)));
-        tree.children().forEach(child -> neighbours.add(neighbour(child, true, tree, trafficByPeer)));
-        return new SurveyMail.Description(
-                self,
-                tree.parent(),
+        tree.children().stream()
+                .sorted(Comparator.comparing(NodeId::name))
+                .forEach(child -> neighbours.add(neighbour(child, true, tree, trafficByPeer)));
+        return new TreeSurvey.Member(
+                self.name(),
+                tree.parent().map(NodeId::name),
                 tree.isAttached(),
                 tree.coordinateErrorP50(),
                 tree.slots(),
-                tree.subtreeSize() + 1,
                 neighbours);
     }
 
-    private static SurveyMail.Neighbour neighbour(
+    private static TreeSurvey.Neighbour neighbour(
             NodeId node, boolean child, Attachment tree, Map<String, LinkCounters.PeerBytes> trafficByPeer) {
         LinkCounters.PeerBytes traffic = trafficByPeer.getOrDefault(node.name(), NO_TRAFFIC);
-        return new SurveyMail.Neighbour(node, child, tree.rttNanos(node), traffic.bytesSent(), traffic.bytesReceived());
-    }
-
-    static TreeSurvey.Member of(SurveyMail.Description description) {
-        List<TreeSurvey.Neighbour> neighbours = description.neighbours().stream()
-                .sorted(Comparator.comparing(SurveyMail.Neighbour::child)
-                        .thenComparing(n -> n.node().name()))
-                .map(n -> new TreeSurvey.Neighbour(
-                        n.node().name(), n.child(), Duration.ofNanos(n.rttNanos()), n.bytesSent(), n.bytesReceived()))
-                .toList();
-        return new TreeSurvey.Member(
-                description.self().name(),
-                description.parent().map(NodeId::name),
-                description.attached(),
-                description.coordinateErrorP50(),
-                description.fanOut(),
-                neighbours);
+        return new TreeSurvey.Neighbour(
+                node.name(),
+                child,
+                Duration.ofNanos(tree.rttNanos(node)),
+                traffic.bytesSent(),
+                traffic.bytesReceived());
     }
 }

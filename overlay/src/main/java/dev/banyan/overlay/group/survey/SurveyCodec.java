@@ -1,6 +1,7 @@
 package dev.banyan.overlay.group.survey;
 
 import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.PlaceReason;
 import dev.banyan.overlay.TreeSurvey;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +12,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +25,9 @@ import java.util.OptionalDouble;
  * survey.
  */
 public final class SurveyCodec {
+    /** The detail of an {@code Orphaned} event is truncated to this length. */
+    private static final int DETAIL_CHARS_MAX = 500;
+
     private interface Content {
         void writeTo(DataOutput out) throws IOException;
     }
@@ -57,7 +62,7 @@ public final class SurveyCodec {
         List<TreeSurvey.Neighbour> neighbours = new ArrayList<>();
         for (int left = in.readUnsignedShort(); left > 0; left--) {
             neighbours.add(new TreeSurvey.Neighbour(
-                    in.readUTF(), in.readBoolean(), Duration.ofNanos(in.readLong()), in.readLong(), in.readLong()));
+                    in.readUTF(), in.readBoolean(), readDuration(in), in.readLong(), in.readLong()));
         }
         return new TreeSurvey.Member(
                 member,
@@ -79,78 +84,108 @@ public final class SurveyCodec {
 
     /** Encodes the last change of a member's position in the tree; see {@link LastPlacement#event}. */
     public static byte[] encode(Optional<OverlayEvent> lastChange) {
-        Optional<SurveyMail.Change> last =
-                PlacementMessages.toMessage(lastChange).last();
         return toBytes(out -> {
-            out.writeBoolean(last.isPresent());
-            if (last.isPresent()) {
-                write(out, last.get());
+            switch (lastChange.orElse(null)) {
+                case OverlayEvent.ParentChanged changed -> write(out, changed, Optional.empty());
+                case OverlayEvent.Orphaned lost -> {
+                    OverlayEvent.ParentChanged toNoParent = new OverlayEvent.ParentChanged(
+                            lost.at(),
+                            Optional.of(lost.lostParent()),
+                            Optional.empty(),
+                            lost.cause(),
+                            true,
+                            Duration.ZERO,
+                            Duration.ZERO,
+                            Duration.ZERO,
+                            Optional.empty());
+                    write(
+                            out,
+                            toNoParent,
+                            Optional.of(lost.detail()
+                                    .substring(
+                                            0,
+                                            Math.min(
+                                                    DETAIL_CHARS_MAX,
+                                                    lost.detail().length()))));
+                }
+                case null, default -> out.writeBoolean(false);
             }
         });
     }
 
-    public static Optional<OverlayEvent> decodeLastChange(byte[] bytes) throws IOException {
-        DataInput in = input(bytes);
-        return PlacementMessages.toEvent(
-                new SurveyMail.Explained(in.readBoolean() ? Optional.of(readChange(in)) : Optional.empty()));
-    }
-
-    private static void write(DataOutput out, SurveyMail.Change change) throws IOException {
-        out.writeLong(change.atMillis());
-        out.writeBoolean(change.lost());
+    /** @param lossDetail present if the parent was lost */
+    private static void write(DataOutput out, OverlayEvent.ParentChanged change, Optional<String> lossDetail)
+            throws IOException {
+        out.writeBoolean(true);
+        out.writeLong(change.at().toEpochMilli());
+        out.writeBoolean(lossDetail.isPresent());
         write(out, change.from());
         write(out, change.to());
         out.writeUTF(change.cause());
         out.writeBoolean(change.repair());
-        out.writeUTF(change.detail());
-        out.writeLong(change.rttNanos());
-        out.writeLong(change.delayNanos());
-        out.writeLong(change.detachedNanos());
+        out.writeUTF(lossDetail.orElse(""));
+        out.writeLong(change.rtt().toNanos());
+        out.writeLong(change.delayToRoot().toNanos());
+        out.writeLong(change.detached().toNanos());
         out.writeBoolean(change.reason().isPresent());
         if (change.reason().isPresent()) {
             write(out, change.reason().get());
         }
     }
 
-    private static SurveyMail.Change readChange(DataInput in) throws IOException {
-        return new SurveyMail.Change(
-                in.readLong(),
-                in.readBoolean(),
-                readOptionalText(in),
-                readOptionalText(in),
-                in.readUTF(),
-                in.readBoolean(),
-                in.readUTF(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
+    public static Optional<OverlayEvent> decodeLastChange(byte[] bytes) throws IOException {
+        DataInput in = input(bytes);
+        if (!in.readBoolean()) {
+            return Optional.empty();
+        }
+        Instant at = Instant.ofEpochMilli(in.readLong());
+        boolean lost = in.readBoolean();
+        Optional<String> from = readOptionalText(in);
+        Optional<String> to = readOptionalText(in);
+        String cause = in.readUTF();
+        boolean repair = in.readBoolean();
+        String detail = in.readUTF();
+        OverlayEvent changed = new OverlayEvent.ParentChanged(
+                at,
+                from,
+                to,
+                cause,
+                repair,
+                readDuration(in),
+                readDuration(in),
+                readDuration(in),
                 in.readBoolean() ? Optional.of(readReason(in)) : Optional.empty());
+        return Optional.of(lost ? new OverlayEvent.Orphaned(at, from.orElse(""), cause, detail) : changed);
     }
 
-    private static void write(DataOutput out, SurveyMail.Reason reason) throws IOException {
+    private static void write(DataOutput out, PlaceReason reason) throws IOException {
         out.writeUTF(reason.basis());
         write(out, reason.other());
-        out.writeLong(reason.costNanos());
+        out.writeLong(reason.cost().toNanos());
         out.writeShort(reason.turnedDown().size());
-        for (SurveyMail.Option option : reason.turnedDown()) {
+        for (PlaceReason.Option option : reason.turnedDown()) {
             out.writeUTF(option.member());
             out.writeUTF(option.verdict());
-            out.writeLong(option.rttNanos());
-            out.writeLong(option.delayNanos());
-            out.writeLong(option.costNanos());
+            out.writeLong(option.rtt().toNanos());
+            out.writeLong(option.delayToRoot().toNanos());
+            out.writeLong(option.cost().toNanos());
         }
     }
 
-    private static SurveyMail.Reason readReason(DataInput in) throws IOException {
+    private static PlaceReason readReason(DataInput in) throws IOException {
         String basis = in.readUTF();
         Optional<String> other = readOptionalText(in);
-        long costNanos = in.readLong();
-        List<SurveyMail.Option> turnedDown = new ArrayList<>();
+        Duration cost = readDuration(in);
+        List<PlaceReason.Option> turnedDown = new ArrayList<>();
         for (int left = in.readUnsignedShort(); left > 0; left--) {
-            turnedDown.add(
-                    new SurveyMail.Option(in.readUTF(), in.readUTF(), in.readLong(), in.readLong(), in.readLong()));
+            turnedDown.add(new PlaceReason.Option(
+                    in.readUTF(), in.readUTF(), readDuration(in), readDuration(in), readDuration(in)));
         }
-        return new SurveyMail.Reason(basis, other, costNanos, turnedDown);
+        return new PlaceReason(basis, other, cost, turnedDown);
+    }
+
+    private static Duration readDuration(DataInput in) throws IOException {
+        return Duration.ofNanos(in.readLong());
     }
 
     private static void write(DataOutput out, Optional<String> text) throws IOException {

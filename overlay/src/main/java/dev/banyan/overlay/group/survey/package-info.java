@@ -1,6 +1,6 @@
 /**
  * Supports surveys of the tree, in which each member reports its position and why it chose its parent. Encodes the
- * responses to queries along the tree. Core nodes that such a query misses are asked over Pekko remoting.
+ * responses to queries along the tree.
  */
 @NullMarked
 package dev.banyan.overlay.group.survey;

@@ -2,20 +2,15 @@ package dev.banyan.overlay.net.actor;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.ActorPathExtractor;
-import org.apache.pekko.actor.ActorPaths;
-import org.apache.pekko.actor.ActorRefProvider;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.SpawnProtocol;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/** The ActorSystem of a node's control plane. Replaced if the cluster declares the node down. Thread-safe. */
+/** A node's ActorSystem, which lasts as long as the node. Thread-safe. */
 public record NodeActors(ActorSystem<SpawnProtocol.Command> system) {
     /** The timeout for a request to an actor or an event loop of this node, once it is running. */
     public static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
@@ -39,19 +34,6 @@ public record NodeActors(ActorSystem<SpawnProtocol.Command> system) {
                 START_TIMEOUT,
                 scheduler());
         return spawned.toCompletableFuture().join();
-    }
-
-    /**
-     * Returns a reference to the actor at a path, or to the dead letters if the path is malformed.
-     *
-     * <p>Threads that outlive the ActorSystem must use this instead of Pekko's {@code ActorRefResolver}, whose thread-local cache would keep
-     * the whole system from being garbage collected.
-     */
-    public <T> ActorRef<T> resolve(String path) {
-        ActorRefProvider provider = ((ExtendedActorSystem) system.classicSystem()).provider();
-        return ActorPathExtractor.unapply(path).isDefined()
-                ? Adapter.toTyped(provider.resolveActorRef(ActorPaths.fromString(path)))
-                : system.deadLetters();
     }
 
     public Scheduler scheduler() {

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.group.membership.Membership;
+import dev.banyan.overlay.group.membership.MemberRoles;
 import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.overlay.net.baseline.JoinCheck;
 import dev.banyan.overlay.net.link.Hosts;
@@ -43,7 +43,7 @@ public final class PekkoConfig {
     private static final String EXTENSIONS = "pekko.library-extensions";
     private static final String TYPED_EXTENSIONS = "pekko.actor.typed.library-extensions";
 
-    /** An edge node can run without these extensions. The serialization extension would load the serializers of remoting and the cluster. */
+    /** The node's ActorSystem can run without these extensions. The serialization extension would load the serializers of remoting and the cluster. */
     private static final List<String> LOADED_ON_DEMAND = List.of(
             "org.apache.pekko.serialization.SerializationExtension$",
             "org.apache.pekko.stream.SystemMaterializer$",
@@ -59,11 +59,11 @@ public final class PekkoConfig {
     }
 
     /**
-     * The configuration of a core node. {@code banyan.pekko} overrides all else, except that its cluster roles are added to Banyan's.
+     * The configuration of the ActorSystem that runs a core node's Pekko Cluster. {@code banyan.pekko} overrides all else, except that its cluster roles are added to Banyan's.
      *
      * @param port to listen on; 0 for any free one
      */
-    public static Config of(NodeSettings settings, int port, Config config) {
+    public static Config ofCluster(NodeSettings settings, int port, String linkAddress, Config config) {
         ListenSettings control = settings.control();
         Config nodeSpecific = ConfigFactory.parseMap(Map.of(
                 "pekko.remote.artery.canonical.hostname",
@@ -78,11 +78,12 @@ public final class PekkoConfig {
                 BuildVersion.get(),
                 JoinCheck.KEY,
                 WireVersions.OWN.toString()));
-        return withDefaults(nodeSpecific, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
+        return withDefaults(nodeSpecific, settings, config)
+                .withValue("pekko.cluster.roles", roles(MemberRoles.of(settings.name(), linkAddress), config));
     }
 
-    /** The configuration of an edge node's local ActorSystem. */
-    public static Config ofEdge(NodeSettings settings, Config config) {
+    /** The configuration of the node's own, local ActorSystem. */
+    public static Config ofNode(NodeSettings settings, Config config) {
         Config local = withDefaults(ConfigFactory.parseString("pekko.actor.provider = local"), settings, config);
         return without(without(local, EXTENSIONS, LOADED_ON_DEMAND), TYPED_EXTENSIONS, LOADED_ON_DEMAND);
     }
@@ -112,8 +113,8 @@ public final class PekkoConfig {
     }
 
     /** Keeps Banyan's own roles beside the application's, because peers treat a node without them as an old release. */
-    private static ConfigValue roles(NodeSettings settings, Config config) {
-        List<String> roles = new ArrayList<>(Membership.rolesOf(settings.name()));
+    private static ConfigValue roles(List<String> own, Config config) {
+        List<String> roles = new ArrayList<>(own);
         if (config.hasPath("banyan.pekko.cluster.roles")) {
             roles.addAll(config.getStringList("banyan.pekko.cluster.roles"));
         }

@@ -2,92 +2,169 @@ package dev.banyan.overlay.node.control;
 
 import com.typesafe.config.Config;
 import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.group.mail.MailService;
+import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.overlay.net.actor.NodeActors;
-import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.net.link.LinkService;
 import dev.banyan.overlay.net.security.NodeTls;
 import dev.banyan.overlay.node.config.NodeSettings;
-import dev.banyan.overlay.node.member.GroupMember;
+import dev.banyan.overlay.node.config.PekkoConfig;
+import dev.banyan.tree.actor.UnknownMail;
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.SpawnProtocol;
+import org.jspecify.annotations.Nullable;
 
-/** Owns a node's ActorSystem: on a core node, a member of a Pekko cluster; on an edge node, a purely local system. Thread-safe. */
-public interface ControlPlane {
+/**
+ * Owns a node's ActorSystem, which is local and lasts as long as the node. A core node also has a {@link ClusterService}.
+ * Thread-safe.
+ */
+public final class ControlPlane {
     /**
      * The parts of a started node that the control plane uses.
      *
      * @param starved whether the node is short of CPU time
-     * @param groups a live view of the node's groups
+     * @param events publishes an event in all groups of the node
      * @param giveUp stops the node after a fatal error; the argument is the reason
      */
-    record Node(
+    public record Node(
             NodeId self,
-            Optional<StateDirectory> state,
             LongSupplier clock,
             BooleanSupplier starved,
-            Collection<GroupMember> groups,
+            Consumer<OverlayEvent> events,
             LinkService links,
             MailService mail,
             Consumer<String> giveUp) {}
 
+    /** The status of an edge node in its own {@link ClusterView}. */
+    private static final String EDGE_STATUS = "Edge";
+
+    private final NodeSettings settings;
+    private final Config config;
+    private final NodeActors actors;
+    private volatile Optional<ClusterService> cluster = Optional.empty();
+    private volatile @Nullable Node node;
+    private volatile boolean stopping;
+
     /**
-     * Starts the ActorSystem for the node's role.
+     * Starts the node's ActorSystem.
      *
      * @throws dev.banyan.overlay.OverlayException if it cannot start
      */
-    static ControlPlane start(NodeSettings settings, Optional<NodeTls> tls, Config config) {
+    public ControlPlane(NodeSettings settings, Config config) {
         Dependencies.check(settings.edge().isEdge());
-        return settings.edge().isEdge()
-                ? EdgeControlPlane.start(settings, config)
-                : new ClusterControlPlane(settings, tls, config);
+        this.settings = settings;
+        this.config = config;
+        try {
+            this.actors = new NodeActors(ActorSystem.create(
+                    SpawnProtocol.create(),
+                    settings.cluster(),
+                    ActorSystems.bootstrap(PekkoConfig.ofNode(settings, config))));
+        } catch (RuntimeException e) {
+            throw ActorSystems.cannotStart(settings.name(), e);
+        }
     }
 
-    /** Returns this node's ID for an incarnation. {@code linkAddress} is the address at which this node accepts links. */
-    NodeId nodeId(long incarnation, String linkAddress);
+    /**
+     * Opens the control port if this is a core node. Call once, before {@link #join}.
+     *
+     * @param linkAddress the address at which this node accepts links
+     * @throws dev.banyan.overlay.OverlayException if the port cannot be bound
+     */
+    public void openCluster(Optional<NodeTls> tls, Optional<StateDirectory> state, String linkAddress) {
+        if (!settings.edge().isEdge()) {
+            cluster = Optional.of(new ClusterService(
+                    new ClusterSystem.Setup(settings, tls, config, linkAddress, new UnknownMail.Counter()), state));
+        }
+    }
 
-    /** Creates this node's directory of the core nodes; empty on an edge node. Call once, before {@link #join}. */
-    Optional<CoreCluster> cluster(Optional<StateDirectory> state, String linkAddress);
+    public NodeActors actors() {
+        return actors;
+    }
 
-    /** Joins the cluster in the background, and rejoins it when necessary. Call once. */
-    void join(Node node);
+    /** Empty on an edge node, and before {@link #openCluster}. */
+    public Optional<ClusterService> cluster() {
+        return cluster;
+    }
 
-    /** The current ActorSystem, which may be about to be replaced. */
-    NodeActors current();
+    /** Returns this node's ID for an incarnation. Before {@link #openCluster}, a core node's ID has the configured port. */
+    public NodeId nodeId(long incarnation, String linkAddress) {
+        if (!settings.edge().isEdge()) {
+            String configured =
+                    settings.control().advertisedAddress(settings.control().port());
+            return new NodeId(
+                    settings.name(),
+                    incarnation,
+                    cluster.map(ClusterService::address).orElse(configured));
+        }
+        return settings.edge().inbound()
+                ? NodeId.edge(settings.name(), incarnation, linkAddress)
+                : NodeId.outbound(settings.name(), incarnation);
+    }
 
-    /** Runs a task on this thread with the current ActorSystem, after any ongoing replacement. Tasks do not overlap. */
-    <T> T withCurrentSystem(Function<NodeActors, T> task);
+    /** Starts to look for the cluster or, on an edge node, for the seeds. Call once. */
+    public void join(Node started) {
+        node = started;
+        var _ = actors.system().getWhenTerminated().thenRun(() -> {
+            if (!stopping) {
+                started.giveUp().accept("its ActorSystem terminated unexpectedly; check the log and restart the node");
+            }
+        });
+        cluster.ifPresentOrElse(own -> own.join(started), started.mail()::edgeStarted);
+    }
 
-    /** Like {@link #withCurrentSystem(Function)}, but delayed, on another thread; skipped if the node stops. Does not block. */
-    void runLater(Duration wait, Consumer<NodeActors> task);
+    public CompletionStage<ClusterView> view() {
+        if (cluster.isPresent()) {
+            return CompletableFuture.completedFuture(cluster.get().view());
+        }
+        Node started = Objects.requireNonNull(node, "the node has not started");
+        if (stopping) {
+            return CompletableFuture.completedFuture(
+                    edgeView(started.self(), ClusterView.State.LEAVING, new MailService.Status("", Optional.empty())));
+        }
+        return started.mail()
+                .status()
+                .orTimeout(NodeActors.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApply(status -> edgeView(
+                        started.self(),
+                        status.waitsFor().isEmpty() ? ClusterView.State.MEMBER : ClusterView.State.JOINING,
+                        status));
+    }
 
-    /** Calls {@code follower} with the current ActorSystem and with each replacement, one call at a time, on any thread. */
-    void followActorSystem(Consumer<ActorSystem<?>> follower);
+    private ClusterView edgeView(NodeId self, ClusterView.State state, MailService.Status status) {
+        ClusterView.Member member =
+                new ClusterView.Member(self.name(), self.displayAddress(), EDGE_STATUS, true, BuildVersion.get());
+        return new ClusterView(
+                state, status.waitsFor(), settings.edge().seeds(), List.of(member), status.refusal(), List.of());
+    }
 
-    void treeChanged(String group, TreeEvent event);
-
-    CompletionStage<ClusterView> view();
-
-    /** The number of messages of unknown kinds that have arrived on the control channel. */
-    long unknownMessageCount();
-
-    /** Marks the node as stopping, so that it no longer rejoins its cluster. Waits for any ongoing replacement of the ActorSystem. */
-    void beginStop();
+    /** Marks the node as stopping, so that it no longer rejoins its cluster. May block. */
+    public void beginStop() {
+        stopping = true;
+        cluster.ifPresent(ClusterService::beginStop);
+    }
 
     /** Leaves the cluster gracefully. May first block for up to a second, if a join request is unanswered. */
-    CompletableFuture<Done> leave();
+    public CompletableFuture<Done> leave() {
+        return cluster.map(ClusterService::leave).orElse(CompletableFuture.completedFuture(Done.getInstance()));
+    }
 
-    /** Terminates the ActorSystem without leaving the cluster, and waits at most {@code timeout} for that. */
-    void terminate(Duration timeout);
+    /** Terminates the ActorSystems without leaving the cluster, and waits at most {@code timeout} for each. */
+    public void terminate(Duration timeout) {
+        stopping = true;
+        cluster.ifPresent(own -> ActorSystems.terminate(settings.name(), own.system(), timeout));
+        ActorSystems.terminate(settings.name(), actors.system(), timeout);
+    }
 }

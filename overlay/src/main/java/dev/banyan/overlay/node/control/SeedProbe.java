@@ -9,6 +9,7 @@ import dev.banyan.overlay.net.link.handshake.Identity;
 import dev.banyan.overlay.net.security.NodeTls;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.config.PekkoConfig;
+import dev.banyan.tree.actor.UnknownMail;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.Optional;
 /** Contacts seed nodes as a joining node would, from a temporary control channel or link service that joins nothing. */
 public final class SeedProbe {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final String NO_ADDRESS = "probe.invalid:1";
 
     private SeedProbe() {}
 
@@ -38,17 +41,19 @@ public final class SeedProbe {
             return runAsEdge(settings, tls, seeds);
         }
         try {
-            ClusterControlPlane control = new ClusterControlPlane(settings, tls, PekkoConfig.applyLightMode(config));
+            ClusterSystem control = ClusterSystem.start(
+                    new ClusterSystem.Setup(
+                            settings, tls, PekkoConfig.applyLightMode(config), NO_ADDRESS, new UnknownMail.Counter()),
+                    settings.control().port());
             try {
                 return SeedCheck.diagnose(
-                        control.current(),
+                        control.system(),
                         control.address(),
                         seeds,
                         tls.map(nodeTls -> nodeTls::probeTrustFailure),
                         clock);
             } finally {
-                control.beginStop();
-                control.terminate(STOP_TIMEOUT);
+                ActorSystems.terminate(settings.name(), control.system(), STOP_TIMEOUT);
             }
         } finally {
             tls.ifPresent(NodeTls::close);
@@ -59,7 +64,7 @@ public final class SeedProbe {
             NodeSettings settings, Optional<NodeTls> tls, List<String> seeds) {
         // Use an ID that no running node has, so that the probe does not displace the mail link of the real node with
         // this name.
-        NodeId self = NodeId.edge(settings.name(), 0, "probe.invalid:1");
+        NodeId self = NodeId.edge(settings.name(), 0, NO_ADDRESS);
         try (LinkService links = LinkService.startOutbound(new LinkService.Wiring(
                 settings.link(),
                 new Identity(settings.cluster(), self),

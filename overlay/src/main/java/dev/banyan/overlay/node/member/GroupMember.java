@@ -43,7 +43,6 @@ import dev.banyan.overlay.group.Recipients;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.group.status.Bottleneck;
 import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.overlay.topic.store.DurableTopics;
@@ -88,14 +87,9 @@ public final class GroupMember implements Group {
      * @param sessions supplies the host of each new session that replaces one after an internal error
      */
     public static GroupMember join(
-            String name,
-            GroupHost host,
-            NodeServices services,
-            SessionSource sessions,
-            ControlChannel control,
-            NodeActors system) {
-        GroupMember member = new GroupMember(new MemberFeatures(name, host, services, sessions, control, system));
-        member.features.start(system);
+            String name, GroupHost host, NodeServices services, SessionSource sessions, ControlChannel control) {
+        GroupMember member = new GroupMember(new MemberFeatures(name, host, services, sessions, control));
+        member.features.start();
         return member;
     }
 
@@ -274,7 +268,7 @@ public final class GroupMember implements Group {
     public CompletionStage<Transfer> send(
             String fileName, Source<ByteString, ?> content, SendOptions options, Consumer<Transfer> started) {
         return Callbacks.onCallbackThread(
-                sender().send(fileName, content, options, features.session().system(), started));
+                sender().send(fileName, content, options, context().host().actors(), started));
     }
 
     // ---- Group

@@ -20,7 +20,6 @@ import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.topic.signing.SignedStreams;
@@ -75,12 +74,7 @@ final class MemberFeatures {
     private volatile long crossSiteLimitBitsPerSecond;
 
     MemberFeatures(
-            String groupName,
-            GroupHost host,
-            NodeServices services,
-            SessionSource source,
-            ControlChannel control,
-            NodeActors system) {
+            String groupName, GroupHost host, NodeServices services, SessionSource source, ControlChannel control) {
         GroupSettings settings = host.settings();
         this.self = host.self().name();
         int valueBytesMax = settings.state().valueBytesMax();
@@ -116,8 +110,7 @@ final class MemberFeatures {
                 self, state.queries(), valueBytesMax, storage.get(), this::sender, this::resolveRecipients));
         this.sessions = new GroupLifecycle<>(
                 new GroupLifecycle.Wiring<>(groupName, control, source, events, this::createFeatures, memberLifecycle),
-                host,
-                system);
+                host);
         this.members = new MemberList(state.tables(), () -> session().knownMembers());
         this.unreachable = new UnreachableMembers(
                 groupName, members, state.tables(), host.self().isEdge(), services);
@@ -178,9 +171,9 @@ final class MemberFeatures {
     }
 
     /** Starts the first session. Call once. */
-    void start(NodeActors system) {
+    void start() {
         startFeaturesOnDemand();
-        sessions.start(system);
+        sessions.start();
         durableTopics.start();
     }
 

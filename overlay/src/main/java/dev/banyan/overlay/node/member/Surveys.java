@@ -8,35 +8,31 @@ import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.GroupSession;
-import dev.banyan.overlay.net.actor.NodeActors;
-import dev.banyan.overlay.group.survey.ControlSurvey;
 import dev.banyan.overlay.group.survey.Positions;
 import dev.banyan.overlay.group.survey.SurveyCodec;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks members about their positions in the tree, and responds to their queries. Queries travel along the tree and open no connection. A core node
- * also asks other core nodes directly, by actor message, if the tree yields no usable response within half of the
- * timeout. Any thread.
+ * Asks members about their positions in the tree, and responds to their queries. Queries travel along the tree and open no connection. Any thread.
  */
 final class Surveys {
     private static final Duration TIMEOUT_PER_MEMBER = Duration.ofMillis(8);
@@ -44,29 +40,22 @@ final class Surveys {
     /** The timeout grows only up to this number of members, which keeps a survey within the default timeout of an admin request. */
     private static final int TIMEOUT_MEMBERS_MAX = 1000;
 
-    /** The most members that a survey asks directly. */
-    private static final int DIRECT_MEMBERS_MAX = 5000;
-
     private static final Logger LOG = LoggerFactory.getLogger(Surveys.class);
 
     private interface Decoder<A> {
         A decode(String member, byte[] response) throws IOException;
     }
 
-    /** One kind of survey: the topic and decoder of its query along the tree, and the equivalent direct request. */
-    private record Kind<A>(
-            String topic, Decoder<A> decoder, BiFunction<ControlSurvey, NodeId, CompletionStage<A>> askDirectly) {}
+    /** One kind of survey: the topic and decoder of its query. */
+    private record Kind<A>(String topic, Decoder<A> decoder) {}
 
-    private static final Kind<TreeSurvey.Member> POSITION = new Kind<>(
-            QueryService.RESERVED_PREFIX + "position", SurveyCodec::decodePosition, ControlSurvey::askPosition);
+    private static final Kind<TreeSurvey.Member> POSITION =
+            new Kind<>(QueryService.RESERVED_PREFIX + "position", SurveyCodec::decodePosition);
     private static final Kind<Optional<OverlayEvent>> LAST_CHANGE = new Kind<>(
-            QueryService.RESERVED_PREFIX + "last-change",
-            (_, response) -> SurveyCodec.decodeLastChange(response),
-            ControlSurvey::askLastChange);
+            QueryService.RESERVED_PREFIX + "last-change", (_, response) -> SurveyCodec.decodeLastChange(response));
     private static final Kind<Integer> MEMBER_COUNT = new Kind<>(
             StateMessage.Asked.TO_ROOT_PREFIX + "member-count",
-            (_, response) -> SurveyCodec.decodeMemberCount(response),
-            ControlSurvey::askMemberCount);
+            (_, response) -> SurveyCodec.decodeMemberCount(response));
 
     private final QueryService queries;
     private final MemberList members;
@@ -87,12 +76,17 @@ final class Surveys {
 
     /** See {@link dev.banyan.overlay.Group#survey}. */
     CompletionStage<TreeSurvey> survey() {
-        return root().thenCompose(root -> ask(POSITION, Optional.empty())
-                .thenApply(result -> new TreeSurvey(
-                        session.get().context().name(),
-                        root.map(NodeId::name),
-                        List.copyOf(result.responses().values()),
-                        result.silent())));
+        return root().thenCompose(root -> {
+            Set<String> expected = members.names();
+            return ask(POSITION, Optional.empty())
+                    .thenApply(responses -> new TreeSurvey(
+                            session.get().context().name(),
+                            root.map(NodeId::name),
+                            List.copyOf(responses.values()),
+                            expected.stream()
+                                    .filter(member -> !responses.containsKey(member))
+                                    .toList()));
+        });
     }
 
     /**
@@ -119,39 +113,26 @@ final class Surveys {
     }
 
     private <A> CompletionStage<A> askOne(Kind<A> kind, NodeId member) {
-        return ask(kind, Optional.of(member))
-                .thenApply(result -> Optional.ofNullable(result.responses().get(member.name()))
+        return ask(kind, Optional.of(member.name()))
+                .thenApply(responses -> Optional.ofNullable(responses.get(member.name()))
                         .orElseThrow(() -> new OverlayException(member.name() + " did not respond within "
                                 + Durations.format(timeout())
                                 + "; it may be down or detached from the tree")));
     }
 
-    /** @param to empty for all members */
-    private <A> CompletionStage<SurveyRound.Result<A>> ask(Kind<A> kind, Optional<NodeId> to) {
-        GroupSession<?> current = session.get();
-        Duration timeout = timeout();
-        Map<String, NodeId> expected = new TreeMap<>();
-        for (NodeId member : to.map(List::of).orElseGet(members::all)) {
-            expected.merge(
-                    member.name(), member, (one, other) -> one.incarnation() > other.incarnation() ? one : other);
-        }
-        ControlSurvey control =
-                new ControlSurvey(current.system(), current.context().name(), timeout);
-        SurveyRound<A> round = new SurveyRound<>(
-                expected.keySet(),
-                reachableDirectly(expected.values()),
-                // The request throws if the ActorSystem has stopped; thenCompose turns that into a failed stage.
-                member -> CompletableFuture.completedStage(member)
-                        .thenCompose(node -> kind.askDirectly().apply(control, node)));
+    /**
+     * Returns the responses that arrive in time, by member name.
+     *
+     * @param to empty for all members
+     */
+    private <A> CompletionStage<Map<String, A>> ask(Kind<A> kind, Optional<String> to) {
+        Map<String, A> responses = new ConcurrentSkipListMap<>();
         try {
-            queries.poll(kind.topic(), timeout, to.map(NodeId::name), answer -> recordAnswer(kind, answer, round))
-                    .thenRun(round::treeQueryEnded);
+            return queries.poll(kind.topic(), timeout(), to, answer -> recordAnswer(kind, answer, responses))
+                    .thenApply(_ -> responses);
         } catch (OverlayException e) {
             return CompletableFuture.failedStage(e);
         }
-        scheduleUnlessDone(round.result(), timeout.dividedBy(2), round::askMissing);
-        scheduleUnlessDone(round.result(), timeout, round::end);
-        return round.result();
     }
 
     /** The configured timeout, extended for a large group. A survey ends earlier when all members have responded. */
@@ -161,36 +142,17 @@ final class Surveys {
         return bySize.compareTo(configured) > 0 ? bySize : configured;
     }
 
-    private List<NodeId> reachableDirectly(Collection<NodeId> members) {
-        return members.stream()
-                .filter(member -> !member.isEdge() && !host().self().isEdge())
-                .limit(DIRECT_MEMBERS_MAX)
-                .toList();
-    }
-
-    /** Runs {@code task} after the delay, unless {@code done} completes first. */
-    private static void scheduleUnlessDone(CompletableFuture<?> done, Duration delay, Runnable task) {
-        var _ = done.thenApply(_ -> false)
-                .completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS)
-                .thenAccept(isDue -> {
-                    if (isDue) {
-                        task.run();
-                    }
-                });
-    }
-
-    private static <A> void recordAnswer(Kind<A> kind, StateMessage.Answer answer, SurveyRound<A> round) {
+    private static <A> void recordAnswer(Kind<A> kind, StateMessage.Answer answer, Map<String, A> responses) {
         if (answer.value().isEmpty()) {
-            round.declined(answer.member());
+
             return;
         }
         try {
-            round.responded(
+            responses.put(
                     answer.member(),
                     kind.decoder().decode(answer.member(), answer.value().get().bytes()));
         } catch (IOException e) {
             LOG.warn("the response of {} to query {} is malformed: {}", answer.member(), kind.topic(), e.toString());
-            round.declined(answer.member());
         }
     }
 

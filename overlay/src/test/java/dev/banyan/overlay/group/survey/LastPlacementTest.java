@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.PlaceReason;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,12 +48,12 @@ class LastPlacementTest {
     }
 
     @Test
-    void whatIsToldToOthersIsWhatHappened() {
+    void whatIsToldToOthersIsWhatHappened() throws IOException {
         for (OverlayEvent event : List.of(LOSS, below("b", reason()))) {
-            assertThat(PlacementMessages.toEvent(PlacementMessages.toMessage(Optional.of(event))))
+            assertThat(SurveyCodec.decodeLastChange(SurveyCodec.encode(Optional.of(event))))
                     .contains(event);
         }
-        assertThat(PlacementMessages.toEvent(PlacementMessages.toMessage(Optional.empty())))
+        assertThat(SurveyCodec.decodeLastChange(SurveyCodec.encode(Optional.empty())))
                 .isEmpty();
     }
 }

@@ -3,12 +3,12 @@ package dev.banyan.overlay.group.membership.core;
 import dev.banyan.overlay.base.text.NameList;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.WireVersions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -240,17 +240,10 @@ public final class MembershipCore {
         leaving = true;
     }
 
-    /** This node's position in a group's tree has changed. */
-    public void treeChanged(String group, TreeEvent event) {
-        if (event instanceof TreeEvent.RootChanged changed) {
-            roots.put(group, changed.root());
-        } else if (event instanceof TreeEvent.Left) {
-            roots.remove(group);
-        }
-    }
-
-    public Set<String> groups() {
-        return new TreeSet<>(roots.keySet());
+    /** Sets the root that this node follows in each of its groups. */
+    public void setRoots(Map<String, NodeId> rootsByGroup) {
+        roots.clear();
+        roots.putAll(rootsByGroup);
     }
 
     /** Receives another member's groups, in response to {@link MembershipEffect.AskGroups}. */

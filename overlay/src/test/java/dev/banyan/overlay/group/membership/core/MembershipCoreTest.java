@@ -6,7 +6,6 @@ import static dev.banyan.overlay.group.membership.core.TestMembership.starting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.TreeEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +63,7 @@ class MembershipCoreTest {
     @Test
     void aNodeWithSeedsAsksThemAndFoundsNothing() {
         assertThat(core.started(0)).containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1")));
-        core.treeChanged("g", new TreeEvent.RootChanged(SELF));
+        core.setRoots(Map.of("g", SELF));
         // After 30 s, and then at doubling intervals.
         assertThat(pass(3600))
                 .hasOnlyElementsOfType(MembershipEffect.Warn.class)
@@ -207,7 +206,7 @@ class MembershipCoreTest {
     @Test
     void aDownedNodeDoesNotWaitForARootThatIsAnEdge() {
         NodeId edge = NodeId.edge("e", 1, "host5:2");
-        core.treeChanged("g", new TreeEvent.RootChanged(edge));
+        core.setRoots(Map.of("g", edge));
         assertThat(downed(node("a", 1)))
                 .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host1:1")));
         assertThat(pass(29)).containsExactly(new MembershipEffect.FoundCluster());
@@ -269,13 +268,13 @@ class MembershipCoreTest {
 
     @Test
     void theRootOfAnIslandFoundsAClusterOnceAndTheOthersWait() {
-        core.treeChanged("g", new TreeEvent.RootChanged(SELF));
+        core.setRoots(Map.of("g", SELF));
         downed(node("a", 1));
         assertThat(pass(14)).isEmpty();
         assertThat(pass(10)).containsExactly(new MembershipEffect.FoundCluster());
 
         MembershipCore other = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
-        other.treeChanged("g", new TreeEvent.RootChanged(node("a", 1)));
+        other.setRoots(Map.of("g", node("a", 1)));
         other.started(0);
         other.clusterChanged(0, true, List.of(peer(node("a", 1))));
         other.selfRemoved(0);
@@ -351,7 +350,7 @@ class MembershipCoreTest {
 
     @Test
     void aNodeThatIsCutOffStepsOutAndFoundsAClusterSoonerThanOneThatWasDowned() {
-        core.treeChanged("g", new TreeEvent.RootChanged(SELF));
+        core.setRoots(Map.of("g", SELF));
         core.started(0);
         changed(node("a", 1), node("b", 2));
         ReachabilitySnapshot picture = without("host1:1", "host2:1");
@@ -403,7 +402,7 @@ class MembershipCoreTest {
 
     @Test
     void aStarvedFormerMemberWaitsEightTimesAsLongBeforeItFoundsACluster() {
-        core.treeChanged("g", new TreeEvent.RootChanged(SELF));
+        core.setRoots(Map.of("g", SELF));
         downed(node("a", 1));
         nowNanos = TimeUnit.SECONDS.toNanos(8 * 13);
         core.advanceTime(nowNanos, true);
