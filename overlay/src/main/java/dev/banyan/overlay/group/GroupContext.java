@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /**
  * The interface through which a feature, such as transfers or topics, uses one {@link GroupSession}.
- * The group's state is confined to one event loop: {@link #runOnLoop}, {@link #enqueue} and {@link #ask} submit work to it from any thread,
+ * The group's state belongs to an actor on one event loop: {@link #runOnLoop}, {@link #enqueue} and {@link #ask} submit work to it from any thread,
  * and {@link #tellCore} passes input to the {@link GroupCore}. A task that throws fails the session, and the node rejoins with a new one.
  */
 public interface GroupContext {

@@ -4,12 +4,12 @@ import dev.banyan.overlay.engine.state.core.StateActions;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.net.route.PacketListener;
 
-/** The callbacks through which a {@link GroupLoop} reaches transfers, replicated state and the receivers of packets. */
+/** The callbacks through which a {@link GroupSession} reaches transfers, replicated state and the receivers of packets. */
 public interface GroupFeatures {
     /** Creates the features anew each time the node joins the group. */
     @FunctionalInterface
     interface Factory<F extends GroupFeatures> {
-        /** The group is still being constructed, so use only its name, its host, {@code ended} and {@code enqueue}. */
+        /** The group is still being constructed, so use only its name, its host and {@code ended}. */
         F create(GroupContext group, StateLinks links);
     }
 

@@ -1,40 +1,21 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.tree.backoff.Backoff;
-import dev.banyan.tree.config.Durations;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Optional;
+import dev.banyan.tree.protocol.TreeEvent;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * This node's membership in one group, from joining to leaving. When an internal error ends a {@link GroupSession}, the
- * node rejoins with a new one after a backoff. Any thread.
- */
+/** This node's membership in one group, from joining to leaving: the handle of its {@link StreamingActor}. Any thread. */
 public final class GroupLifecycle<F extends GroupFeatures> {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupLifecycle.class);
-    private static final Backoff REJOIN_BACKOFF = Backoff.of(Duration.ofSeconds(1), Duration.ofMinutes(1));
-
-    /** A session that lasts this long is stable. By then it has learned of all transfers that it can resume. */
-    private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
-
-    /** Notified when sessions fail and are replaced, so that it can update the state that outlives them. Must not block. */
+    /** Updates the state that outlives the sessions. Called on the group's event loop, except for {@link #ended}; must not block. */
     public interface Listener {
-        /** An internal error has ended the current session, which is not replaced yet. Runs on that session's loop. */
-        void failing();
-
-        /** Follows {@link #failing}. May call application code, which can throw: the rejoin is already scheduled. */
+        /** An internal error has ended the current session, which is not replaced yet. May throw. */
         void failed();
 
-        /** A new session has become the current one. Called under the lifecycle's lock. */
+        /** A new session has become the current one. */
         void replaced();
 
         /** The new session has lasted long enough to count as stable. */
@@ -54,39 +35,31 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             Listener listener) {}
 
     private final Wiring<F> wiring;
+    private final StreamingActor<F> actor;
     private final CompletableFuture<Done> placed = new CompletableFuture<>();
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final CompletionStage<Done> stopped = Callbacks.onCallbackThread(ended);
 
-    // Guarded by this object. The event log and the node have locks of their own, so neither is called while this lock
-    // is held.
-    private int rejoinAttempts;
-    /** The number of sessions that have not released all their resources. */
-    private int sessionCount = 1;
-    /** Whether the application is leaving the group or the node is stopping. */
-    private boolean leaving;
-
-    private volatile GroupSession<F> session;
     private volatile boolean left;
     private volatile boolean leftByApplication;
+    private volatile boolean cut;
 
-    /** Creates the first session, but does not start it; see {@link #start}. */
+    /** Creates the actor and its first session, but does not start that session; see {@link #start}. */
     public GroupLifecycle(Wiring<F> wiring, GroupHost host) {
         this.wiring = wiring;
-        this.session = new GroupSession<>(wiring, host, new SessionOwner());
+        this.actor = new StreamingActor<>(this, wiring, host);
+        actor.spawn(host.actors(), "streaming." + wiring.name());
         var _ = ended.thenRun(() -> placed.completeExceptionally(
                 new OverlayException("this node left group " + wiring.name() + " before it had joined the tree")));
     }
 
     /** Starts looking for a position in the tree. Call once. */
     public void start() {
-        if (session.tryClaimStart()) {
-            session.start();
-        }
+        actor.tell(new GroupMessage.Join());
     }
 
     public GroupSession<F> session() {
-        return session;
+        return actor.session();
     }
 
     /** Completes, on the event loop, when this node first has a position in the tree; fails if it leaves earlier. */
@@ -117,7 +90,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     /** Leaves the group at the application's request, and deletes partial copies. */
     public CompletionStage<Done> leave() {
         leftByApplication = true;
-        depart(false);
+        actor.tell(new GroupMessage.Leave(false));
         return stopped;
     }
 
@@ -128,146 +101,36 @@ public final class GroupLifecycle<F extends GroupFeatures> {
      * @return completes when all transfers have ended and their files are closed
      */
     public CompletionStage<Done> stop() {
-        depart(!leftByApplication);
+        actor.tell(new GroupMessage.Leave(!leftByApplication));
         return ended;
-    }
-
-    private void depart(boolean nodeStops) {
-        boolean noSessionRemains;
-        synchronized (this) {
-            leaving = true;
-            session.leave(nodeStops);
-            noSessionRemains = sessionCount == 0;
-        }
-        if (noSessionRemains) {
-            abandon();
-        }
     }
 
     /** Stops without notifying any peer, as if the process had crashed. */
     public void cut() {
+        cut = true;
         wiring.control().cut();
-        synchronized (this) {
-            leaving = true;
-            session.cut();
-        }
+        actor.tell(new GroupMessage.Crash());
     }
 
     /** Ends the membership at once, whether or not its sessions have ended, and fails the pending requests. */
     public void abandon() {
         left = true;
-        session.signalEnded();
+        session().signalEnded();
         ended.complete(Done.getInstance());
         wiring.listener().ended();
     }
 
-    // ---- rejoining
-
-    /** Observes the current session, and earlier ones until they have released their resources. */
-    private final class SessionOwner implements GroupSession.Owner {
-        @Override
-        public void placed() {
-            placed.complete(Done.getInstance());
-        }
-
-        @Override
-        public void left() {
-            left = true;
-        }
-
-        @Override
-        public void failed(String cause) {
-            wiring.listener().failing();
-            scheduleRejoin(cause);
-            // Call this last: it runs the application's listeners, which may have caused the failure and throw again.
-            wiring.listener().failed();
-        }
-
-        @Override
-        public void over() {
-            boolean last;
-            synchronized (GroupLifecycle.this) {
-                sessionCount--;
-                last = leaving && sessionCount == 0;
-            }
-            if (last) {
-                abandon();
-            }
-        }
+    boolean isCut() {
+        return cut;
     }
 
-    private void scheduleRejoin(String cause) {
-        Duration delay;
-        synchronized (this) {
-            if (leaving) {
-                return;
-            }
-            delay = nextRejoinDelay();
-        }
-        wiring.sessions().schedule(Duration.ZERO, () -> rejoin(cause, delay));
-    }
-
-    private synchronized Duration nextRejoinDelay() {
-        return Duration.ofNanos(REJOIN_BACKOFF.delayNanos(rejoinAttempts++));
-    }
-
-    /** Creates the next session immediately, so that it queues the application's commands, and starts it after the delay. */
-    private void rejoin(String cause, Duration delay) {
-        Optional<GroupSession<F>> next;
-        try {
-            next = replaceSession();
-        } catch (RuntimeException e) {
-            LOG.error("cannot rejoin group {}; retrying in {}", wiring.name(), Durations.format(delay), e);
-            Duration nextDelay = nextRejoinDelay();
-            wiring.sessions().schedule(delay, () -> rejoin(cause, nextDelay));
-            return;
-        }
-        next.ifPresent(created -> wiring.sessions().schedule(delay, () -> startReplacement(created, cause)));
-    }
-
-    /** Creates a session and makes it the current one; empty if the group has been left meanwhile. */
-    private Optional<GroupSession<F>> replaceSession() {
-        synchronized (this) {
-            // Check before nextHost(), which begins a new incarnation. If the application has left and joined again,
-            // that would supersede the incarnation of the new membership.
-            if (leaving) {
-                return Optional.empty();
-            }
-        }
-        GroupHost host = wiring.sessions().nextHost();
-        synchronized (this) {
-            if (leaving) {
-                return Optional.empty();
-            }
-            GroupSession<F> next = new GroupSession<>(wiring, host, new SessionOwner());
-            sessionCount++;
-            session = next;
-            wiring.listener().replaced();
-            return Optional.of(next);
-        }
-    }
-
-    private void startReplacement(GroupSession<F> next, String cause) {
-        if (!next.tryClaimStart()) {
-            return;
-        }
-        LOG.warn("rejoining group {} after a failure: {}", wiring.name(), cause);
-        try {
-            wiring.events().publish(new OverlayEvent.GroupRebuilt(Instant.now(), cause));
-            next.start();
-        } catch (RuntimeException e) {
-            next.fail(e);
-            return;
-        }
-        wiring.sessions().schedule(STABLE_AFTER, () -> markStableIfHealthy(next));
-    }
-
-    private void markStableIfHealthy(GroupSession<F> started) {
-        if (started.isHealthy()) {
-            synchronized (this) {
-                rejoinAttempts = 0;
-            }
-            wiring.listener().stable();
+    void treeChanged(TreeEvent event) {
+        switch (event) {
+            case TreeEvent.ParentChanged _ -> placed.complete(Done.getInstance());
+            case TreeEvent.RootChanged changed when changed.root().equals(session().host().self()) ->
+                placed.complete(Done.getInstance());
+            case TreeEvent.Left _ -> left = true;
+            default -> {}
         }
     }
 }

@@ -1,299 +1,474 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.TreeSnapshot;
-import dev.banyan.overlay.engine.live.LiveStreams;
+import dev.banyan.overlay.base.BufferPools;
+import dev.banyan.overlay.engine.live.LiveShell;
+import dev.banyan.overlay.engine.live.StreamsOwner;
+import dev.banyan.overlay.engine.live.core.LiveFeed;
+import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.events.EventConverter;
-import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
-import dev.banyan.overlay.group.membership.ReplaceableActorRef;
 import dev.banyan.overlay.group.survey.LastPlacement;
 import dev.banyan.overlay.group.survey.TreeSnapshots;
-import dev.banyan.overlay.net.actor.LoopDispatcher;
 import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.net.link.OfferedLink;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.pacing.Alarm;
 import dev.banyan.overlay.net.route.Destination;
 import dev.banyan.tree.actor.BuilderListener;
 import dev.banyan.tree.actor.TreeBuilder;
 import dev.banyan.tree.actor.TreeMail;
 import dev.banyan.tree.actor.TreeView;
 import dev.banyan.tree.attach.AttachMessage;
+import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.member.BuilderCore;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
-import dev.banyan.tree.protocol.TreeMessage;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One incarnation of this node in one group, from joining until it leaves or an internal error occurs: the event loop, the
- * actors and the features. Commands wait until {@link #start}. Any thread.
+ * The state of a {@link StreamingActor} for one incarnation of this node, from joining until it leaves or an internal
+ * error occurs: the core, the streams, the tree links and the features. Any thread may call the public methods, unless
+ * their interface says otherwise; the others run in the actor.
  */
-public final class GroupSession<F extends GroupFeatures> {
-    /** Receives the session's state changes on the event loop; must not block. */
-    interface Owner {
-        /** This node has a position in the tree. */
-        void placed();
+public final class GroupSession<F extends GroupFeatures> implements GroupContext, StreamsOwner {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSession.class);
 
-        /** This node has left the tree. */
-        void left();
+    /** Sent to neighbours after an internal error. */
+    private static final String PEER_FAILURE_REASON = "an internal error interrupted the group on this node";
 
-        /** An internal error has ended the session; {@link #over} follows. */
-        void failed(String cause);
+    /** The most commands that wait for the session's start. One more fails the session, and with it their requests. */
+    private static final int WAITING_COMMANDS_MAX = 100_000;
 
-        /** Nothing of the session runs any more. */
-        void over();
-    }
-
-    private final String name;
+    private final StreamingActor<F> actor;
+    private final GroupLifecycle<F> membership;
+    private final GroupLifecycle.Wiring<F> wiring;
     private final GroupHost host;
-    private final ControlChannel control;
-    private final GroupEvents events;
-    private final Owner owner;
-    private final GroupLoop<F> loop;
-    private final BuilderCore builder;
-    private final ReplaceableActorRef<TreeBuilder.Command> treeBuilder;
-    private final ReplaceableActorRef<GroupCommand> streaming;
+    private final F features;
+    private final LiveShell live;
+    private final TreePorts ports;
+    private final GroupCore core;
+    private final Alarm coreAlarm;
     private final LastPlacement lastPlacement = new LastPlacement();
     private final CompletableFuture<String> endReason = new CompletableFuture<>();
-    /** Set once the session has started, or once it is certain that it never will. */
-    private final AtomicBoolean startDecided = new AtomicBoolean();
+    private final ArrayDeque<Runnable> waitingCommands = new ArrayDeque<>(0);
 
-    private volatile List<NodeId> knownMembers = List.of();
+    /** Inputs that the core's effects cause. They must precede all mail, so they do not go through the mailbox. */
+    private final ArrayDeque<CoreInput> nestedInputs = new ArrayDeque<>();
 
-    private volatile boolean crashed;
-    private volatile boolean hasStarted;
-
-    private volatile boolean left;
+    private volatile List<NodeId> knownMembers;
     private volatile boolean failed;
+    /** Null until the session has started. */
+    private volatile @Nullable ActorRef<TreeBuilder.Command> treeBuilder;
 
-    GroupSession(GroupLifecycle.Wiring<F> wiring, GroupHost host, Owner owner) {
-        this.name = wiring.name();
+    private boolean isCoreRunning;
+    private boolean cpuStarved;
+    private boolean leaving;
+    private boolean nodeStops;
+    private boolean left;
+    private boolean closed;
+
+    GroupSession(StreamingActor<F> actor, GroupLifecycle<F> membership, GroupLifecycle.Wiring<F> wiring, GroupHost host) {
+        this.actor = actor;
+        this.membership = membership;
+        this.wiring = wiring;
         this.host = host;
-        this.control = wiring.control();
-        this.events = wiring.events();
-
-        this.owner = owner;
+        this.knownMembers = List.of(host.self());
         GroupSettings settings = host.settings();
-        this.treeBuilder = new ReplaceableActorRef<>("tree builder of group " + name, settings.rebuildBufferMessages());
-        this.streaming =
-                new ReplaceableActorRef<>("streaming actor of group " + name, settings.rebuildBufferMessages());
-        this.loop = new GroupLoop<>(name, host, events, wiring.features(), new LoopListener(), endReason);
-        RandomGenerator random = new SplittableRandom(host.self().digest() * 31L + name.hashCode() + 1);
-        this.builder = new BuilderCore(
-                settings.builder().protocol(), settings.builder().create(host.member(), random));
+        this.features = wiring.features().create(this, this::sendState);
+        this.live = new LiveShell(new LiveShell.Wiring(
+                host.self(),
+                actor.loop(),
+                settings.live(),
+                settings.controlBytesMax(),
+                BufferPools.MESSAGES,
+                host.publisherNumbers()::incrementAndGet,
+                host.nanoClock(),
+                effect -> EventConverter.of(effect, host.self(), Instant.now()).ifPresent(wiring.events()::publish),
+                this));
+        this.ports = new TreePorts(actor, this);
+        this.core = new GroupCore(
+                host.member(),
+                new Attachment(
+                        host.member(),
+                        settings.attach(),
+                        new SplittableRandom(seed()),
+                        () -> host.links().counters().connectionsAccepted() > 0),
+                host.coreSettings(),
+                new GroupCore.Host(
+                        new GroupEffects(this, ports, wiring.control()),
+                        features.transfers()::actions,
+                        features.state(),
+                        live::host));
+        this.coreAlarm = new Alarm(actor.loop(), host.nanoClock(), () -> submit(GroupCore::tick));
     }
 
-    /** Claims the right to call {@link #start}; false if the session ended before it could start. Call once. */
-    boolean tryClaimStart() {
-        return !crashed && startDecided.compareAndSet(false, true);
+    private long seed() {
+        return host.self().digest() * 31L + name().hashCode();
     }
 
-    /** Starts looking for a position in the tree. */
-    void start() {
-        hasStarted = true;
-        control.open(host.self(), new ControlInbox());
-        NodeActors actors = host.actors();
-        ActorRef<TreeBuilder.Command> treeActor = actors.spawn(
-                TreeBuilder.create(new TreeBuilder.Wiring(
-                        host.self(), builder, control, new TreeBuilderListener(), host.nanoClock())),
-                "tree." + name);
-        streaming.deliverTo(actors.spawn(
-                StreamingActor.create(loop, treeActor),
-                "streaming." + name,
-                LoopDispatcher.of(actors.system(), loop.loop()).selector()));
-        treeBuilder.deliverTo(treeActor);
+    /** Starts the tree builder as the actor's child, and looks for a position in the tree. */
+    void start(ActorContext<?> context) {
+        Inbox inbox = new Inbox();
+        BuilderCore builder = new BuilderCore(
+                host.settings().builder().protocol(),
+                host.settings().builder().create(host.member(), new SplittableRandom(seed() + 1)));
+        ActorRef<TreeBuilder.Command> child = context.spawn(
+                TreeBuilder.create(
+                        new TreeBuilder.Wiring(host.self(), builder, wiring.control(), inbox, host.nanoClock())),
+                "tree-builder");
+        context.watch(child);
+        treeBuilder = child;
+        wiring.control().open(host.self(), inbox);
+        tellCore(GroupCore::register);
+        while (!waitingCommands.isEmpty() && !isOver()) {
+            waitingCommands.remove().run();
+        }
     }
 
-    private final class LoopListener implements GroupLoop.Listener {
-        @Override
-        public void mail(NodeId to, TreeMessage message) {
-            control.send(new TreeMail(host.self(), to, message));
+    /** Runs a command now or at the session's start, unless the session is over. */
+    void whenStarted(Runnable command) {
+        if (isOver()) {
+            return;
         }
-
-        @Override
-        public void enqueue(Runnable command) {
-            streaming.tell(new GroupCommand.Run(command));
+        if (treeBuilder != null) {
+            command.run();
+        } else if (waitingCommands.size() < WAITING_COMMANDS_MAX) {
+            waitingCommands.add(command);
+        } else {
+            throw new IllegalStateException(WAITING_COMMANDS_MAX + " commands wait for this node to rejoin");
         }
+    }
 
-        @Override
-        public void tellBuilder(Input input) {
-            if (input instanceof Input.ContactsChanged contacts) {
-                control.contactsChanged(contacts.oldestFirst());
+    // ---- input
+
+    @Override
+    public boolean runOnLoop(Runnable task) {
+        if (actor.loop().isShuttingDown()) {
+            return false;
+        }
+        actor.tell(new GroupMessage.Task(this, task));
+        return true;
+    }
+
+    @Override
+    public void runOnLoop(Duration delay, Runnable task) {
+        try {
+            var _ = actor.loop().schedule(() -> runOnLoop(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the event loop of group {} has stopped", name());
+        }
+    }
+
+    /** Queues a task on the loop itself, so that its exception fails no session. Any thread. */
+    void runWithoutActor(Runnable task) {
+        try {
+            actor.loop().execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the event loop of group {} has stopped", name());
+        }
+    }
+
+    @Override
+    public void enqueue(Runnable command) {
+        actor.tell(new GroupMessage.Command(this, command));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> query) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        boolean accepted = runOnLoop(() -> {
+            try {
+                query.accept(answer);
+            } catch (RuntimeException e) {
+                answer.completeExceptionally(new OverlayException(INTERRUPTED, e));
+                throw e;
             }
-            treeBuilder.tell(new TreeBuilder.FromHost(input));
+        });
+        if (!accepted) {
+            answer.completeExceptionally(new OverlayException(STOPPED));
         }
+        return answer;
+    }
 
-        @Override
-        public void changed(TreeEvent event) {
-            if (crashed || left || failed) {
-                return;
-            }
+    /** Sends an input of the core to the actor. Any thread. */
+    void submit(CoreInput input) {
+        actor.tell(new GroupMessage.ToCore(this, input));
+    }
 
-            control.treeChanged(event);
-            EventConverter.of(event, Instant.now()).ifPresent(published -> {
-                lastPlacement.onEvent(published);
-                events.publish(published);
-            });
-            boolean hasPosition = event instanceof TreeEvent.ParentChanged
-                    || (event instanceof TreeEvent.RootChanged root
-                            && root.root().equals(host.self()));
-            if (hasPosition) {
-                owner.placed();
-            } else if (event instanceof TreeEvent.Left) {
-                left = true;
-                owner.left();
-            }
+    @Override
+    public void tellCore(CoreInput input) {
+        if (isOver()) {
+            return;
         }
-
-        /**
-         * Stops the actors before {@link #over}, which can wait for a slow disk, so that other members soon stop
-         * counting this incarnation.
-         */
-        @Override
-        public void failed(String cause) {
+        nestedInputs.add(input);
+        if (isCoreRunning) {
+            return;
+        }
+        isCoreRunning = true;
+        try {
+            if (host.starved().getAsBoolean() != cpuStarved) {
+                cpuStarved = !cpuStarved;
+                core.cpuStarved(host.nanoClock().getAsLong(), cpuStarved);
+            }
+            while (!nestedInputs.isEmpty() && !isOver()) {
+                nestedInputs.remove().apply(core, host.nanoClock().getAsLong());
+            }
+        } catch (RuntimeException e) {
+            // The calling feature must finish its own step, and could swallow the exception in a future.
             failed = true;
-            startDecided.set(true);
-            stopActors();
-            control.treeChanged(new TreeEvent.Left());
-            owner.failed(cause);
+            actor.failSession(e);
+        } finally {
+            isCoreRunning = false;
         }
+        settled();
+    }
 
-        @Override
-        public void over() {
-            if (!failed) {
-                stopActors();
-            }
-            signalEnded();
-            owner.over();
-        }
-
-        private void stopActors() {
-            streaming.tell(new GroupCommand.Stop());
-            treeBuilder.tell(new TreeBuilder.Stop());
+    /** Accepts or refuses a link that a peer has dialled for this group. */
+    public void offered(OfferedLink offer) {
+        switch (offer.hello().kind()) {
+            case LinkKind.Tree tree -> actor.tell(new GroupMessage.LinkOffered(ports, offer, tree));
+            case LinkKind.Bulk bulk -> runOnLoop(() -> features.transfers().offered(offer, bulk.transferId()));
+            case LinkKind.Mail _ ->
+                offer.refuse(LinkReason.BAD_HANDSHAKE, "a mail link must not name a group", List.of());
+            case LinkKind.Repair _ ->
+                offer.refuse(LinkReason.OTHER, "this version does not support repair links", List.of());
         }
     }
 
-    private final class ControlInbox implements ControlChannel.Inbox {
-        @Override
-        public void listed(List<NodeId> oldestFirst) {
-            knownMembers = oldestFirst;
-            streaming.tell(new GroupCommand.ContactsChanged(oldestFirst));
-        }
+    /** See {@link dev.banyan.overlay.net.route.PacketSender#send}. */
+    public void send(Destination to, byte[] payload, boolean bulk) {
+        runOnLoop(() -> ports.router().send(to, payload, bulk));
+    }
 
+    /** Passes control messages and the tree builder's output to the actor that needs them. Any thread. */
+    private final class Inbox implements ControlChannel.Inbox, BuilderListener {
         @Override
         public void mail(TreeMail mail) {
             if (mail.message() instanceof AttachMessage) {
-                // Bypass the actor, whose mailbox would spread a burst of responses over several turns of the loop.
-                loop.runOnLoop(() -> loop.tellCore((core, now) -> core.mailReceived(now, mail.from(), mail.message())));
+                submit((core, now) -> core.mailReceived(now, mail.from(), mail.message()));
             } else {
-                treeBuilder.tell(mail);
+                Objects.requireNonNull(treeBuilder).tell(mail);
             }
+        }
+
+        @Override
+        public void listed(List<NodeId> oldestFirst) {
+            knownMembers = oldestFirst;
+            submit((core, now) -> core.contacts(now, oldestFirst));
         }
 
         @Override
         public void introduced(List<NodeId> members) {
-            loop.enqueue(() -> loop.tellCore((core, now) -> core.introduced(now, members)));
+            submit((core, now) -> core.introduced(now, members));
         }
 
         @Override
         public void natTested(String publicAddress) {
-            loop.enqueue(() -> loop.tellCore((core, now) -> core.natTested(now, publicAddress)));
+            submit((core, now) -> core.natTested(now, publicAddress));
         }
 
         @Override
         public void connected(NodeId peer) {
-            loop.runOnLoop(() -> loop.tellCore((core, now) -> core.attachment().delayedMailSent(now, peer)));
+            submit((core, now) -> core.attachment().delayedMailSent(now, peer));
         }
-    }
 
-    /** Called on the tree builder's thread. */
-    private final class TreeBuilderListener implements BuilderListener {
         @Override
         public void candidatesChanged(List<Candidate> nearestFirst) {
-            streaming.tell(new GroupCommand.CandidatesOffered(nearestFirst));
+            submit((core, now) -> core.setCandidates(now, nearestFirst));
         }
 
         @Override
         public void eventOccurred(TreeEvent event) {
-            streaming.tell(new GroupCommand.TreeChanged(event));
+            submit((_, _) -> treeChanged(event));
         }
     }
 
-    /** Whether the session has started and has not failed. */
-    boolean isHealthy() {
-        return hasStarted && !failed;
+    // ---- output
+
+    void tellBuilder(Input input) {
+        whenStarted(() -> Objects.requireNonNull(treeBuilder).tell(new TreeBuilder.FromHost(input)));
     }
 
-    /** Fails the session because of an exception outside its event loop. */
-    void fail(RuntimeException cause) {
-        loop.runOnLoop(() -> loop.failed(cause));
+    private void sendState(int link, StateMessage message) {
+        ports.withPort(link, port -> port.backlog().send(message));
     }
 
-    public GroupContext context() {
-        return loop;
+    void treeChanged(TreeEvent event) {
+        if (left || membership.isCut()) {
+            return;
+        }
+        if (event instanceof TreeEvent.Left) {
+            left = true;
+            runOnLoop(this::endAfterLeaving);
+        }
+        wiring.control().treeChanged(event);
+        EventConverter.of(event, Instant.now()).ifPresent(published -> {
+            lastPlacement.onEvent(published);
+            wiring.events().publish(published);
+        });
+        membership.treeChanged(event);
     }
 
-    /** See {@link dev.banyan.overlay.net.route.PacketSender#send}. Any thread. */
-    public void send(Destination to, byte[] payload, boolean bulk) {
-        loop.send(to, payload, bulk);
+    // ---- the live streams
+
+    @Override
+    public LiveFeed liveFeed() {
+        return core.streams(host.nanoClock().getAsLong());
+    }
+
+    @Override
+    public @Nullable LiveFeed liveFeedIfCreated() {
+        return core.streamsIfAny();
+    }
+
+    @Override
+    public void settled() {
+        if (!isOver() && !isCoreRunning) {
+            coreAlarm.fireBy(core.nextWakeNanos());
+        }
+    }
+
+    @Override
+    public void publishersClosed() {
+        submit(GroupCore::publishersClosed);
+    }
+
+    // ---- the end
+
+    /** Starts leaving the group. If {@code stops}, the node is stopping, and partial copies stay on disk. */
+    void leave(boolean stops) {
+        leaving = true;
+        nodeStops |= stops;
+        if (treeBuilder != null) {
+            tellCore(GroupCore::leave);
+        } else if (!isOver()) {
+            treeChanged(new TreeEvent.Left());
+        }
+    }
+
+    private void endAfterLeaving() {
+        if (tryClose()) {
+            closeQuietly(() -> live.close(LEFT, false));
+            closeQuietly(() -> ports.closeAll(LEFT));
+            closeTransfers(LEFT, LEFT, nodeStops);
+        }
+    }
+
+    /** Ends the session. Partial copies stay on disk for the next one, unless the node was leaving without stopping. */
+    void endAfterError() {
+        if (tryClose()) {
+            failed = true;
+            TreeEvent.Left end = new TreeEvent.Left();
+            // Other members must stop counting this incarnation before the transfers close, which can wait for a disk.
+            closeQuietly(leaving ? () -> treeChanged(end) : () -> wiring.control().treeChanged(end));
+            closeQuietly(wiring.listener()::failed);
+            closeQuietly(() -> live.close(INTERRUPTED, true));
+            closeQuietly(() -> ports.abortAll(PEER_FAILURE_REASON));
+            closeTransfers(PEER_FAILURE_REASON, INTERRUPTED, nodeStops || !leaving);
+        }
+    }
+
+    /** Ends the session without notifying any peer. */
+    void crash() {
+        if (tryClose()) {
+            live.close("this node has crashed", false);
+        }
+    }
+
+    private boolean tryClose() {
+        if (closed) {
+            return false;
+        }
+        closed = true;
+        nestedInputs.clear();
+        waitingCommands.clear();
+        coreAlarm.cancel();
+        return true;
+    }
+
+    private void closeTransfers(String peerReason, String localReason, boolean keepPartial) {
+        features.transfers().close(peerReason, localReason, keepPartial, () -> {
+            signalEnded();
+            actor.tell(new GroupMessage.SessionClosed());
+        });
+    }
+
+    /** Logs an exception instead of throwing it, so that one inconsistent component does not keep the others open. */
+    private void closeQuietly(Runnable part) {
+        try {
+            part.run();
+        } catch (RuntimeException e) {
+            LOG.error("a component of group {} did not close cleanly on {}", name(), host.self(), e);
+        }
+    }
+
+    /** Completes {@link #ended}, on which the features fail their pending requests. Any thread. */
+    void signalEnded() {
+        endReason.complete(failed ? INTERRUPTED : LEFT + "; join it again");
+    }
+
+    @Override
+    public boolean isOver() {
+        return closed || failed;
+    }
+
+    @Override
+    public CompletionStage<String> ended() {
+        return endReason;
+    }
+
+    // ---- queries
+
+    @Override
+    public String name() {
+        return wiring.name();
+    }
+
+    @Override
+    public GroupHost host() {
+        return host;
+    }
+
+    @Override
+    public GroupCore core() {
+        return core;
     }
 
     public F features() {
-        return loop.features();
+        return features;
     }
 
     /** The message streams on the session's tree links. */
-    public LiveStreams streams() {
-        return loop.live();
-    }
-
-    /** Accepts or refuses a link that a peer has dialled for this group. */
-    public void offered(OfferedLink offered) {
-        loop.offered(offered);
-    }
-
-    /** Stops without notifying any peer, as if the process had crashed. */
-    void cut() {
-        crashed = true;
-        treeBuilder.close();
-        streaming.close();
-        loop.runOnLoop(loop::crash);
-    }
-
-    /** Leaves the group; {@link Owner#over} follows. If {@code nodeStops}, partial copies stay on disk. */
-    void leave(boolean nodeStops) {
-        if (startDecided.compareAndSet(false, true)) {
-            loop.runOnLoop(() -> loop.treeChanged(new TreeEvent.Left()));
-        } else {
-            streaming.tell(new GroupCommand.Leave(nodeStops));
-        }
-    }
-
-    /** Completes {@link GroupContext#ended}, on which the features fail their pending requests. */
-    void signalEnded() {
-        endReason.complete(failed ? GroupContext.INTERRUPTED : GroupContext.LEFT + "; join it again");
-    }
-
-    private <T> CompletableFuture<T> query(Function<GroupCore, T> query) {
-        return loop.<T>ask(answer -> answer.complete(query.apply(loop.core())))
-                .orTimeout(NodeActors.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    public LiveShell live() {
+        return live;
     }
 
     /** See {@link dev.banyan.overlay.Group#tree}. */
     public CompletionStage<TreeSnapshot> tree() {
         return query(core -> TreeView.of(core.attachment()))
-                .thenApply(view -> TreeSnapshots.of(name, host.self(), view));
+                .thenApply(view -> TreeSnapshots.of(name(), host.self(), view));
     }
 
     /** See {@link GroupCore#unreachablePeers}. */
@@ -301,13 +476,18 @@ public final class GroupSession<F extends GroupFeatures> {
         return query(core -> core.unreachablePeers(host.nanoClock().getAsLong()));
     }
 
+    private <T> CompletableFuture<T> query(Function<GroupCore, T> query) {
+        return this.<T>ask(answer -> answer.complete(query.apply(core)))
+                .orTimeout(NodeActors.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
     /** The reason for this node's current position in the tree. */
     public LastPlacement lastPlacement() {
         return lastPlacement;
     }
 
-    /** The members according to the membership service, including this node. */
+    /** The members according to the cluster, including this node. */
     public List<NodeId> knownMembers() {
-        return knownMembers.isEmpty() ? List.of(host.self()) : knownMembers;
+        return knownMembers;
     }
 }

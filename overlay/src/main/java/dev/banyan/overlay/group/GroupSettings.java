@@ -29,7 +29,6 @@ import java.util.SortedMap;
  * @param eventBuffer the number of events that are buffered for a slow consumer
  * @param settleTime how long a node that knows no other member waits before it forms a tree alone
  * @param surveyTimeout how long a survey waits for the last response
- * @param rebuildBufferMessages the number of actor messages buffered during a rejoin or a change of ActorSystem
  * @param controlBytesMax maximum size of a tree, transfer or state message on a link
  */
 public record GroupSettings(
@@ -48,7 +47,6 @@ public record GroupSettings(
         int eventBuffer,
         Duration settleTime,
         Duration surveyTimeout,
-        int rebuildBufferMessages,
         int controlBytesMax) {
     /** Maximum size of an announcement without inline content and recipient names. */
     private static final int ANNOUNCEMENT_HEADROOM_BYTES = 4096;
@@ -94,7 +92,6 @@ public record GroupSettings(
                 membership.duration("settle", Duration.ofSeconds(3)),
                 membership.positiveDuration("survey-timeout", Duration.ofSeconds(2)),
                 // The default holds a few seconds of messages on a busy node.
-                membership.intBetween(100, 10_000_000, "rebuild-mail", 100_000),
                 controlBytesMax);
     }
 

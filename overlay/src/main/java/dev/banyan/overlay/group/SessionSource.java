@@ -1,17 +1,15 @@
 package dev.banyan.overlay.group;
 
-import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /** Provides what a node needs to rejoin a group, in a new {@link GroupSession}, after an internal error. */
 public interface SessionSource {
     /**
      * Returns the node's identity and services for the next session. The incarnation is new, so that other members
-     * discard the previous one. May write to disk; call it only from a task of {@link #schedule}.
+     * discard the previous one. It is recorded on disk by another thread, so this method does not block.
      *
-     * @throws dev.banyan.overlay.OverlayException if no new incarnation can be recorded now
+     * @return fails if no new incarnation can be recorded now. Once it is cancelled, no incarnation begins that
+     *     would supersede that of a later join.
      */
-    GroupHost nextHost();
-
-    /** Runs a task after a delay, on a thread that may block, unless the node stops first. The node joins no group while the task runs. Any thread. */
-    void schedule(Duration delay, Runnable task);
+    CompletableFuture<GroupHost> nextHost();
 }

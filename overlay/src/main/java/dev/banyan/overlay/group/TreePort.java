@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One tree link, from its dial or acceptance until it closes. Frames that are sent before it opens wait in a small
  * queue, and are dropped if that is full. The queue suffices because the core sends only a few frames to a new child.
- * Confined to the group's event loop.
+ * As a {@link LinkListener}, it turns the link's events into messages to the {@link StreamingActor}, which then calls the
+ * {@code on} methods. Confined to the group's event loop.
  */
 final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private static final int FRAMES_BEFORE_OPEN_MAX = 64;
@@ -36,6 +37,8 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private @Nullable Link link;
     private long keepAliveNanos;
     private boolean hasReceivedFrame;
+    /** Whether this node has closed the link during a batch, typically for an invalid frame. The rest is then dropped. */
+    private boolean hasFaulted;
     /** Null until the link has been closed, by either end. */
     private @Nullable String closeReason;
 
@@ -123,13 +126,63 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         }
     }
 
+    // ---- from the link to the actor
+
     @Override
     public Optional<EventLoop> loop() {
-        return Optional.of(owner.loop());
+        return Optional.of(owner.actor().loop());
     }
 
     @Override
     public void opened(Link opened) {
+        owner.endBatch();
+        owner.actor().tell(new GroupMessage.LinkOpened(this, opened));
+    }
+
+    @Override
+    public void received(Link from, Frame frame) {
+        if (owner.group().isOver()) {
+            // The actor may have stopped, and have released the open batch.
+            frame.release();
+        } else {
+            owner.collect(new GroupMessage.FramesReceived.Arrival(this, from, frame));
+        }
+    }
+
+    @Override
+    public void drained(Link drained) {
+        // The flush at the end of a turn calls this. Sending more in that turn would keep the loop from its sockets.
+        owner.group().runWithoutActor(() -> owner.actor().tell(new GroupMessage.LinkDrained(this)));
+    }
+
+    @Override
+    public void suspected(Link suspect) {
+        owner.group().submit((core, now) -> core.linkSuspected(now, linkNumber, true));
+    }
+
+    @Override
+    public void recovered(Link recovered) {
+        owner.group().submit((core, now) -> core.linkSuspected(now, linkNumber, false));
+    }
+
+    @Override
+    public void rttMeasured(Link measured, long sampleNanos) {
+        long rtt = measured.rttNanos().orElse(sampleNanos);
+        owner.group().submit((core, now) -> core.rttMeasured(now, linkNumber, rtt));
+    }
+
+    /** Can be called outside the event loop, if a dial has failed. */
+    @Override
+    public void closed(LinkEnd end) {
+        if (owner.actor().loop().inEventLoop() && owner.isProcessingBatch()) {
+            hasFaulted = true;
+        }
+        owner.actor().tell(new GroupMessage.LinkClosed(this, end));
+    }
+
+    // ---- in the actor
+
+    void onOpened(Link opened) {
         if (closeReason != null) {
             opened.close(closeReason);
             return;
@@ -144,21 +197,12 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         owner.opened(linkNumber, opened);
     }
 
-    @Override
-    public void received(Link from, Frame frame) {
-        if (closeReason != null) {
-            // The core has forgotten this link, and may have a new one to the same peer.
+    void onFrame(Link from, Frame frame) {
+        if (closeReason != null || hasFaulted) {
+            // The core has forgotten this link or is about to, and may have a new one to the same peer.
             frame.release();
             return;
         }
-        try {
-            process(from, frame);
-        } catch (RuntimeException e) {
-            owner.group().failed(e);
-        }
-    }
-
-    private void process(Link from, Frame frame) {
         if (!hasReceivedFrame) {
             hasReceivedFrame = true;
             // Refuse a peer older than 0.3.0. Since that release, the first frame is the router's greeting, a PACKET.
@@ -182,57 +226,18 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         }
     }
 
-    @Override
-    public void drained(Link drained) {
-        if (closeReason == null) {
+    void onDrained() {
+        if (closeReason == null && !owner.group().isOver()) {
+            // Packets and the backlog get a share before the topics and the rest after them, so that none starves.
+            owner.router().linkWritable(linkNumber);
+            backlog.writeNext();
             owner.live().linkDrained(linkNumber);
-            if (owner.router().linkWritable(linkNumber)) {
-                owner.group().runOnLoop(() -> owner.router().resume(linkNumber));
-            }
-            if (!backlog.isEmpty()) {
-                // Write one message now and the rest in a later task, so that the backlog and the topics cannot starve
-                // each other.
-                backlog.writeNext();
-                owner.group().runOnLoop(backlog::resume);
-            }
+            owner.router().resume(linkNumber);
+            backlog.resume();
         }
     }
 
-    @Override
-    public void suspected(Link suspect) {
-        suspected(true);
-    }
-
-    @Override
-    public void recovered(Link recoveredLink) {
-        suspected(false);
-    }
-
-    private void suspected(boolean suspected) {
-        if (closeReason == null) {
-            owner.group().tellCore((core, now) -> core.linkSuspected(now, linkNumber, suspected));
-        }
-    }
-
-    @Override
-    public void rttMeasured(Link measured, long sampleNanos) {
-        if (closeReason == null) {
-            long rtt = measured.rttNanos().orElse(sampleNanos);
-            owner.group().tellCore((core, now) -> core.rttMeasured(now, linkNumber, rtt));
-        }
-    }
-
-    /** Can be called outside the event loop, if a dial has failed. */
-    @Override
-    public void closed(LinkEnd end) {
-        if (owner.loop().inEventLoop()) {
-            handleClosedOnLoop(end);
-        } else {
-            owner.group().runOnLoop(() -> handleClosedOnLoop(end));
-        }
-    }
-
-    private void handleClosedOnLoop(LinkEnd end) {
+    void onClosed(LinkEnd end) {
         framesBeforeOpen.clear();
         if (closeReason == null) {
             closeReason = end.cause();

@@ -5,7 +5,6 @@ import dev.banyan.overlay.engine.live.LiveShell;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkEnd;
-import dev.banyan.overlay.net.link.LinkService;
 import dev.banyan.overlay.net.link.OfferedLink;
 import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.overlay.net.link.frame.LinkReason;
@@ -13,9 +12,9 @@ import dev.banyan.overlay.net.route.Router;
 import dev.banyan.tree.actor.UnknownKindException;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;
-import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,42 +22,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Dials, accepts and closes a group's tree links, by the numbers that {@code GroupCore} assigns. On the group's event loop only. */
-final class TreePorts {
-    private final String groupName;
-    private final GroupLoop<?> group;
-    private final LinkService service;
+final class TreePorts implements Router.Tree {
+    private final StreamingActor<?> actor;
+    private final GroupSession<?> group;
     private final TreeFrames frames;
     private final Router router;
     private final Map<Integer, TreePort> ports = new HashMap<>();
     private final WideFrames relayFilter = new WideFrames();
     private final Map<NodeId, OfferedLink> offeredLinks = new HashMap<>();
     private final TransferFeature transfers;
+
     /** Links over which the neighbour has announced all transfers that are on offer. */
     private final Set<Integer> caughtUpLinks = new HashSet<>();
 
-    TreePorts(
-            String groupName,
-            GroupLoop<?> group,
-            LinkService service,
-            TreeFrames frames,
-            TransferFeature transfers,
-            Router router) {
-        this.router = router;
-        this.transfers = transfers;
-        this.groupName = groupName;
+    /** The batch in the actor's mailbox that further frames join; null if there is none. */
+    private GroupMessage.@Nullable FramesReceived openBatch;
+
+    private boolean isProcessingBatch;
+
+    TreePorts(StreamingActor<?> actor, GroupSession<?> group) {
+        int frameBytesMax = group.host().settings().controlBytesMax();
+        this.actor = actor;
         this.group = group;
-        this.service = service;
-        this.frames = frames;
+        this.transfers = group.features().transfers();
+        this.frames = new TreeFrames(group.name(), frameBytesMax);
+        this.router = new Router(group.host().self(), frameBytesMax, this, group.features().packets());
     }
 
-    GroupLoop<?> group() {
+    GroupSession<?> group() {
         return group;
     }
 
-    EventLoop loop() {
-        return group.loop();
+    StreamingActor<?> actor() {
+        return actor;
     }
 
     TreeFrames frames() {
@@ -73,12 +73,28 @@ final class TreePorts {
         return group.live();
     }
 
-    /** A peer has dialled a tree link. */
-    void onLinkOffered(OfferedLink offered, LinkKind.Tree kind) {
+    @Override
+    public Optional<NodeId> parent() {
+        return group.core().attachment().parent();
+    }
+
+    @Override
+    public Optional<NodeId> childTowards(NodeId member) {
+        return group.core().attachment().childTowards(member);
+    }
+
+    @Override
+    public Optional<NodeId> member(String name) {
+        return group.core().member(name);
+    }
+
+    void onOffered(GroupMessage.LinkOffered message) {
         if (group.isOver()) {
-            offered.refuse(LinkReason.NO_RESERVATION, "this node is not currently a member of the group", List.of());
+            message.release();
             return;
         }
+        OfferedLink offered = message.offer();
+        LinkKind.Tree kind = message.kind();
         NodeId peer = offered.hello().from();
         OfferedLink older = offeredLinks.put(peer, offered);
         if (older != null) {
@@ -118,7 +134,7 @@ final class TreePorts {
                 .map(frame -> Base64.getEncoder().encodeToString(frame.payload()))
                 .filter(text -> text.length() <= LinkKind.Tree.MAX_REQUEST_CHARS)
                 .orElse("");
-        service.dial(address, to, groupName, new LinkKind.Tree(reservation, encodedRequest), port);
+        group.host().links().dial(address, to, group.name(), new LinkKind.Tree(reservation, encodedRequest), port);
     }
 
     void accept(int linkNumber, NodeId peer) {
@@ -139,31 +155,11 @@ final class TreePorts {
         }
     }
 
-    void send(int linkNumber, TreeMessage message) {
+    /** Does nothing if the link has closed. */
+    void withPort(int linkNumber, Consumer<TreePort> action) {
         TreePort port = ports.get(linkNumber);
         if (port != null) {
-            frames.encode(message).ifPresent(port::send);
-        }
-    }
-
-    void send(int linkNumber, TransferMessage message) {
-        TreePort port = ports.get(linkNumber);
-        if (port != null) {
-            port.backlog().send(message);
-        }
-    }
-
-    void send(int linkNumber, StateMessage message) {
-        TreePort port = ports.get(linkNumber);
-        if (port != null) {
-            port.backlog().send(message);
-        }
-    }
-
-    void setKeepAliveInterval(int linkNumber, long keepAliveNanos) {
-        TreePort port = ports.get(linkNumber);
-        if (port != null) {
-            port.setKeepAliveInterval(keepAliveNanos);
+            action.accept(port);
         }
     }
 
@@ -202,6 +198,45 @@ final class TreePorts {
     }
 
     // ---- called by TreePort
+
+    /** Sends a frame to the actor, in one message with the other frames of this turn of the loop. */
+    void collect(GroupMessage.FramesReceived.Arrival arrival) {
+        if (openBatch != null) {
+            openBatch.frames().add(arrival);
+            return;
+        }
+        GroupMessage.FramesReceived batch = new GroupMessage.FramesReceived(this, new ArrayDeque<>());
+        batch.frames().add(arrival);
+        openBatch = batch;
+        actor.tell(batch);
+    }
+
+    /** Makes later frames start a new batch, so that they do not overtake a message that is sent now. */
+    void endBatch() {
+        openBatch = null;
+    }
+
+    /** Processes a batch. The streams then decide once what to forward and to deliver. */
+    void onFrames(GroupMessage.FramesReceived batch) {
+        endBatch();
+        isProcessingBatch = true;
+        try {
+            while (!batch.frames().isEmpty() && !group.isOver()) {
+                GroupMessage.FramesReceived.Arrival next = batch.frames().remove();
+                next.port().onFrame(next.link(), next.frame());
+            }
+        } finally {
+            isProcessingBatch = false;
+            batch.release();
+        }
+        if (!group.isOver()) {
+            live().processReceived();
+        }
+    }
+
+    boolean isProcessingBatch() {
+        return isProcessingBatch;
+    }
 
     void opened(int linkNumber, Link link) {
         live().linkOpened(linkNumber, link);
@@ -262,7 +297,7 @@ final class TreePorts {
     }
 
     private void relay(int from, TreeFrames.Encoded frame) {
-        Optional<NodeId> parent = group.core().attachment().parent();
+        Optional<NodeId> parent = parent();
         ports.forEach((linkNumber, port) -> {
             if (linkNumber != from
                     && (frame.type() == WideFrames.FOR_ALL

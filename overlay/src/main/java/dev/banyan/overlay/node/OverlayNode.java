@@ -625,20 +625,18 @@ public final class OverlayNode implements Overlay {
         }
 
         @Override
-        public GroupHost nextHost() {
-            return newHost(true);
-        }
-
-        @Override
-        public void schedule(Duration wait, Runnable task) {
-            CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, Callbacks.POOL)
-                    .execute(() -> {
+        public CompletableFuture<GroupHost> nextHost() {
+            CompletableFuture<GroupHost> next = new CompletableFuture<>();
+            return next.completeAsync(
+                    () -> {
                         synchronized (joinLock) {
-                            if (!isStopped()) {
-                                task.run();
+                            if (next.isCancelled() || isStopped()) {
+                                throw new OverlayException("node " + name() + " has left group " + group);
                             }
+                            return newHost(true);
                         }
-                    });
+                    },
+                    Callbacks.POOL);
         }
     }
 

@@ -1,9 +1,5 @@
 package dev.banyan.overlay.node;
 
-import static dev.banyan.overlay.Patience.SOON;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Group;
@@ -24,13 +20,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import static dev.banyan.overlay.Patience.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 
 /** A fault of the program ends a group at one node: the node joins it again by itself. */
 @Tag("long")
@@ -134,10 +134,10 @@ class GroupFaultTest {
         try (Nodes nodes = new Nodes(directory).startAll(List.of("a", "b"), s -> s)) {
             Nodes.Party party = nodes.party("g");
             OverlayNode node = nodes.node("b");
-            ActorRef<TreeBuilder.Command> builder =
-                    ActorRefResolver.get(node.system()).resolveActorRef("/user/tree.g");
 
-            builder.tell(new TreeBuilder.Stop());
+            Adapter.toClassic(node.system())
+                    .actorSelection("/system/streaming.g-*/tree-builder")
+                    .tell(new TreeBuilder.Stop(), ActorRef.noSender());
 
             awaitRebuilt(party.at("b"));
             await("a place below the root").until(() -> party.tree("b").parent().equals(Optional.of("a")));

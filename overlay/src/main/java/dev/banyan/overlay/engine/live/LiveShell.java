@@ -18,7 +18,6 @@ import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkLoops;
 import dev.banyan.overlay.net.link.frame.Frame;
 import dev.banyan.overlay.net.link.frame.LinkReason;
-import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -41,7 +39,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The I/O shell of one group's live streams at one node. It passes events from tree links and applications to the
- * {@link LiveCore}, executes the core's effects, and stores the logs. All work runs on the group's event loop; the methods of
+ * {@link LiveCore}, executes the core's effects, and stores the logs. All work runs in the group's actor; the methods of
  * {@link LiveStreams} may be called from any thread.
  */
 public final class LiveShell implements LiveStreams {
@@ -227,24 +225,15 @@ public final class LiveShell implements LiveStreams {
 
     /** Resumes sending on a link that can accept more data. */
     public void linkDrained(int number) {
-        LinkPorts.Port drainedPort = ports.of(number);
-        if (isCoreRunning && (drainedPort == null || !drainedPort.hasBacklog())) {
-            // A flush during runCore() caused this call. If the link was full, flushFullLinks() informs the core.
-            return;
+        LinkPorts.Port port = ports.of(number);
+        if (port != null && wiring.owner().liveFeedIfCreated() != null) {
+            port.sendBacklog();
+            feedAndRun(linkDrainedInput(port));
         }
-        // Resume in a separate task. Otherwise each flush at the end of an event-loop iteration would trigger the next
-        // flush, and no socket would be polled in between.
-        tryExecute(() -> {
-            LinkPorts.Port port = ports.of(number);
-            if (port != null && wiring.owner().liveFeedIfCreated() != null) {
-                port.sendBacklog();
-                feedAndRun(linkDrainedInput(port));
-            }
-        });
     }
 
     /**
-     * Handles a frame from a tree link.
+     * Handles a frame from a tree link. Stream data waits for {@link #processReceived}.
      *
      * @return whether the frame belongs to live streams; if so, the shell takes ownership of the frame, and otherwise
      *     the caller still owns it
@@ -297,17 +286,13 @@ public final class LiveShell implements LiveStreams {
         int bytes = payload.readableBytes();
         long handle = logs.holdReceived(payload);
         feed().add((core, now) -> core.dataReceived(now, port.number, header.alias(), header.offset(), bytes, handle));
-        scheduleRunCore();
     }
 
-    /** Schedules {@link #runCore} for the end of this event-loop iteration, so that all input is processed as one batch. */
-    private void scheduleRunCore() {
-        if (!runScheduled) {
-            runScheduled = true;
-            LinkLoops.atEndOfTurn(wiring.loop(), () -> {
-                runScheduled = false;
-                runCore();
-            });
+    /** Forwards and delivers the data of a batch of {@link #received} frames. */
+    public void processReceived() {
+        LiveFeed liveFeed = wiring.owner().liveFeedIfCreated();
+        if (liveFeed != null && liveFeed.hasQueuedInput()) {
+            runCore();
         }
     }
 
@@ -354,24 +339,13 @@ public final class LiveShell implements LiveStreams {
 
     // ---- running the core
 
-    /** Submits a task to the event loop. Returns false if the loop has stopped. */
+    /** Submits a task to the group's actor. Returns false if the node has stopped. */
     boolean tryExecute(Runnable task) {
-        try {
-            wiring.loop().execute(task);
-            return true;
-        } catch (RejectedExecutionException e) {
-            return false;
-        }
+        return wiring.owner().runOnLoop(task);
     }
 
-    /** Runs a task on the event loop after a delay, unless the loop has stopped by then. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
     void runAfter(Duration delay, Runnable task) {
-        try {
-            wiring.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the event loop has stopped; dropped a task with a delay of {}", Durations.format(delay));
-        }
+        wiring.owner().runOnLoop(delay, task);
     }
 
     /** Appends a local publisher's bytes to the log. The caller then calls {@link #publishedBytesAppended}. */
@@ -387,6 +361,17 @@ public final class LiveShell implements LiveStreams {
             long nextEnd = scan.nextEnd();
             feed().addAppendInput((core, now) -> core.published(now, stream, bytes, last, nextEnd));
             scheduleRunCore();
+        }
+    }
+
+    /** Runs the core at the end of this turn of the loop, so that all that is published in the turn forms one batch. */
+    private void scheduleRunCore() {
+        if (!runScheduled) {
+            runScheduled = true;
+            LinkLoops.atEndOfTurn(wiring.loop(), () -> tryExecute(() -> {
+                runScheduled = false;
+                runCore();
+            }));
         }
     }
 
@@ -416,8 +401,6 @@ public final class LiveShell implements LiveStreams {
             do {
                 feed().run(wiring.nanoClock().getAsLong());
             } while (++rounds < ROUNDS_MAX && flushFullLinks());
-        } catch (RuntimeException e) {
-            wiring.owner().failed(e);
         } finally {
             isCoreRunning = false;
         }
@@ -465,14 +448,13 @@ public final class LiveShell implements LiveStreams {
     private void flushInNextIteration() {
         if (!flushScheduled) {
             flushScheduled = true;
-            LinkLoops.atEndOfTurn(
-                    wiring.loop(),
-                    () -> tryExecute(() -> {
-                        flushScheduled = false;
-                        if (flushFullLinks()) {
-                            runCore();
-                        }
-                    }));
+            // Bypass the mailbox, which the actor would otherwise keep busy without letting the loop poll its sockets.
+            wiring.loop().execute(() -> tryExecute(() -> {
+                flushScheduled = false;
+                if (flushFullLinks()) {
+                    runCore();
+                }
+            }));
         }
     }
 }

@@ -1,9 +1,10 @@
 package dev.banyan.overlay.engine.live;
 
 import dev.banyan.overlay.engine.live.core.LiveFeed;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The operations that a {@link LiveShell} needs from its group. All methods are called on the group's event loop. */
+/** The operations that a {@link LiveShell} needs from its group. Called on the group's event loop, unless noted. */
 public interface StreamsOwner {
     /** Returns the core's input queue. Creates the core and the queue on first use. */
     LiveFeed liveFeed();
@@ -18,6 +19,9 @@ public interface StreamsOwner {
     /** Called, possibly repeatedly, once a leaving node's publishers have appended all their pending messages. */
     void publishersClosed();
 
-    /** Called when processing an input has failed with an internal error. */
-    void failed(RuntimeException fault);
+    /** Runs a task in the group's actor, which an exception fails. Returns false if the node has stopped. Any thread. */
+    boolean runOnLoop(Runnable task);
+
+    /** As {@link #runOnLoop(Runnable)}, after a delay. Any thread. */
+    void runOnLoop(Duration delay, Runnable task);
 }

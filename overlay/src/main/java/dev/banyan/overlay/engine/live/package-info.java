@@ -1,6 +1,6 @@
 /**
- * The engine of publish/subscribe topics. This package is its I/O layer, the shell: one event loop per group owns the
- * sockets and buffers, feeds inputs to the state machine in {@code live.core}, and executes that machine's effects. Received
+ * The engine of publish/subscribe topics. This package is its I/O layer, the shell: one actor per group owns the
+ * links and buffers, feeds inputs to the state machine in {@code live.core}, and executes that machine's effects. Received
  * bytes are forwarded unchanged, and message bodies are never read.
  *
  * <h2>Glossary</h2>

@@ -26,7 +26,7 @@ import scala.concurrent.duration.FiniteDuration;
  * The Pekko dispatcher of one Netty event loop in one ActorSystem. A mailbox that receives a message on the loop runs at
  * the end of the same turn: after the loop has read its sockets, and before it flushes them. Thread-safe.
  */
-public final class LoopDispatcher extends MessageDispatcherConfigurator {
+final class LoopDispatcher extends MessageDispatcherConfigurator {
     /** The number of messages that an actor processes before it yields the loop to the sockets. */
     static final int THROUGHPUT = 256;
 
@@ -53,7 +53,7 @@ public final class LoopDispatcher extends MessageDispatcherConfigurator {
     }
 
     /** Returns the loop's dispatcher, which is created on first use. */
-    public static synchronized LoopDispatcher of(ActorSystem<?> system, EventLoop loop) {
+    static synchronized LoopDispatcher of(ActorSystem<?> system, EventLoop loop) {
         String id = IDS.computeIfAbsent(loop, _ -> "banyan-loop-" + ++loopCount);
         Dispatchers dispatchers = Adapter.toClassic(system).dispatchers();
         if (!dispatchers.hasDispatcher(id)) {
@@ -66,7 +66,7 @@ public final class LoopDispatcher extends MessageDispatcherConfigurator {
     }
 
     /** Returns the selector with which to spawn an actor on the loop. */
-    public DispatcherSelector selector() {
+    DispatcherSelector selector() {
         return DispatcherSelector.fromConfig(dispatcher.id());
     }
 

@@ -115,14 +115,12 @@ public final class Router {
         neighbours.remove(link);
     }
 
-    /** Writes a batch of packets. If more remain, returns true; call {@link #resume} after other traffic has run. */
-    public boolean linkWritable(int link) {
+    /** Writes a batch of packets. Call {@link #resume} for the rest after other traffic has run. */
+    public void linkWritable(int link) {
         Neighbour neighbour = neighbours.get(link);
-        if (neighbour == null) {
-            return false;
+        if (neighbour != null) {
+            neighbour.writeBatch();
         }
-        neighbour.writeBatch();
-        return neighbour.queuedBytes > 0;
     }
 
     /** Writes queued packets while the link has room. */

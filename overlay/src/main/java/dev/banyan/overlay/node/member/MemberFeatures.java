@@ -157,7 +157,7 @@ final class MemberFeatures {
             });
         }
         return new SignedStreams(
-                new CurrentStreams(() -> session().streams()),
+                new CurrentStreams(() -> session().live()),
                 new SignedStreams.Wiring(
                         groupName,
                         topic.permissions(),
@@ -210,10 +210,8 @@ final class MemberFeatures {
     private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
         Lazy<SessionTransfers> transfers = new Lazy<>(() -> new SessionTransfers(
                 group, services, new SessionTransfers.Wiring(this, storage.get(), releases.get())));
-        SessionFeatures features = new SessionFeatures(
+        return new SessionFeatures(
                 group, transfers, new LazyTransfers(transfers), state.actions(group, links), durableTopics);
-        features.applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
-        return features;
     }
 
     GroupSession<SessionFeatures> session() {
@@ -221,7 +219,7 @@ final class MemberFeatures {
     }
 
     GroupContext context() {
-        return session().context();
+        return session();
     }
 
     FileSender sender() {
@@ -235,6 +233,10 @@ final class MemberFeatures {
     void applyLimits(long upBitsPerSecond, long crossSiteBitsPerSecond) {
         upLimitBitsPerSecond = upBitsPerSecond;
         crossSiteLimitBitsPerSecond = crossSiteBitsPerSecond;
+        applyLimitsToSession();
+    }
+
+    void applyLimitsToSession() {
         session().features().applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
     }
 

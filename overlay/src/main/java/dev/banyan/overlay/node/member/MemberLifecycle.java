@@ -84,17 +84,14 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
     }
 
     @Override
-    public void failing() {
-        features.topics.stats().thenAccept(last -> earlierStats = Optional.of(plusEarlierStats(last)));
-    }
-
-    @Override
     public void failed() {
+        features.topics.stats().thenAccept(last -> earlierStats = Optional.of(plusEarlierStats(last)));
         features.history.ifStarted().ifPresent(started -> started.sessionFailed(GroupContext.INTERRUPTED));
     }
 
     @Override
     public void replaced() {
+        features.applyLimitsToSession();
         features.state.tables().rejoined();
     }
 

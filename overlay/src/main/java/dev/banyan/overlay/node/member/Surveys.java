@@ -80,7 +80,7 @@ final class Surveys {
             Set<String> expected = members.names();
             return ask(POSITION, Optional.empty())
                     .thenApply(responses -> new TreeSurvey(
-                            session.get().context().name(),
+                            session.get().name(),
                             root.map(NodeId::name),
                             List.copyOf(responses.values()),
                             expected.stream()
@@ -181,11 +181,11 @@ final class Surveys {
     }
 
     private <T> CompletableFuture<T> readTree(Function<Attachment, T> query) {
-        GroupContext current = session.get().context();
+        GroupContext current = session.get();
         return current.ask(answer -> answer.complete(query.apply(current.core().attachment())));
     }
 
     private GroupHost host() {
-        return session.get().context().host();
+        return session.get().host();
     }
 }

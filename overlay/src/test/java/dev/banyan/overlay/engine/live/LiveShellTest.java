@@ -101,8 +101,14 @@ class LiveShellTest {
         }
 
         @Override
-        public void failed(RuntimeException fault) {
-            throw fault;
+        public boolean runOnLoop(Runnable task) {
+            loop.execute(task);
+            return true;
+        }
+
+        @Override
+        public void runOnLoop(Duration delay, Runnable task) {
+            var _ = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -245,7 +251,7 @@ class LiveShellTest {
     private ByteBuf receive(int type, byte... bytes) throws Exception {
         ByteBuf payload = Unpooled.directBuffer().writeBytes(bytes);
         assertThat(onLoop(() -> shell.received(1, new Frame(type, payload)))).isTrue();
-        onLoop(() -> true); // behind what the shell has put off
+        loop.submit(shell::processReceived).sync();
         return payload;
     }
 
