@@ -34,26 +34,24 @@ public final class Parallel {
 
     /** Runs a task on a new daemon thread. An I/O error is logged and ends the thread. */
     public static Thread startDaemon(String name, Task task) {
-        Thread thread = newThread(name, () -> {
+        return Thread.ofPlatform().name(name).daemon().start(() -> {
             try {
                 task.run();
             } catch (IOException e) {
                 LOG.warn("thread {} stopped", name, e);
             }
         });
-        thread.start();
-        return thread;
     }
 
     /** Returns an executor that runs its tasks in order, and has a thread only while it is in use. */
     public static Executor serialExecutor(String name) {
         return new ThreadPoolExecutor(
-                0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> newThread(name, task));
-    }
-
-    /** Returns a daemon thread that has not started. */
-    public static Thread newThread(String name, Runnable task) {
-        return Thread.ofPlatform().name(name).daemon().unstarted(task);
+                0,
+                1,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().name(name).daemon().factory());
     }
 
     /** Starts a thread. The future fails if the task does. */

@@ -1,6 +1,5 @@
 package dev.banyan.bench.live.overload;
 
-import dev.banyan.bench.harness.Parallel;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
@@ -16,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 final class MemoryWatch {
     private static final long INTERVAL_MILLIS = 20;
 
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(task -> Parallel.newThread("memory-watch", task));
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("memory-watch").daemon().factory());
     private final List<MemoryPoolMXBean> heapPools = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.server.cli.Threads;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,8 +53,7 @@ final class StreamingPut {
             if (response.status() == CONTINUE) {
                 socket.setSoTimeout(0);
 
-                Threads.daemon("banyan-sender", () -> sendBody(content, socket, readFailure))
-                        .start();
+                Thread.ofPlatform().name("banyan-sender").daemon().start(() -> sendBody(content, socket, readFailure));
                 response = readResponse(responses);
             }
             return response;

@@ -10,7 +10,6 @@ import dev.banyan.server.admin.upload.UploadDescription.Purpose;
 import dev.banyan.server.admin.upload.UploadException;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Progress;
-import dev.banyan.server.cli.Threads;
 import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -181,8 +180,9 @@ final class Uploader {
             throws IOException {
         BlockingQueue<Integer> unsent =
                 new LinkedBlockingQueue<>(chunks.stream().boxed().toList());
-        ExecutorService threads =
-                Executors.newFixedThreadPool(REQUESTS_IN_FLIGHT, task -> Threads.daemon("banyan-upload", task));
+        ExecutorService threads = Executors.newFixedThreadPool(
+                REQUESTS_IN_FLIGHT,
+                Thread.ofPlatform().name("banyan-upload").daemon().factory());
         CompletionService<SentBatch> batches = new ExecutorCompletionService<>(threads);
         try (Progress progress = totalBytes < PROGRESS_LOG_BYTES_MIN
                 ? connection.console().progress("uploading", totalBytes)

@@ -1,7 +1,6 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Threads;
 import java.io.IOException;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
@@ -71,7 +70,7 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
         WebSocketUpload<R> upload = new WebSocketUpload<>(parser);
         WebSocket webSocket = connection.openWebSocket(target, upload);
 
-        Threads.daemon("banyan-sender", () -> upload.send(webSocket, messages)).start();
+        Thread.ofPlatform().name("banyan-sender").daemon().start(() -> upload.send(webSocket, messages));
         try {
             return upload.result.get();
         } catch (InterruptedException e) {

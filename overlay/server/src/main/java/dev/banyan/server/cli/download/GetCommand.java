@@ -10,7 +10,6 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Progress;
-import dev.banyan.server.cli.Threads;
 import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
@@ -274,7 +273,7 @@ public final class GetCommand implements Runnable {
     /** Runs the work within {@code --timeout}, on a thread that can be abandoned, because socket reads cannot be interrupted. */
     private void withinTimeout(Runnable work) {
         FutureTask<Boolean> task = new FutureTask<>(work, true);
-        Threads.daemon("banyan-get", task).start();
+        Thread.ofPlatform().name("banyan-get").daemon().start(task);
         try {
             task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

@@ -3,7 +3,6 @@ package dev.banyan.server.cli.download;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Progress;
-import dev.banyan.server.cli.Threads;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -44,7 +43,8 @@ final class ListRunner {
             throw CommandFailedException.usage("the list (-i) has no entries; write one URL per line");
         }
         List<Callable<Object>> tasks = Collections.nCopies(parallel, Executors.callable(() -> runEntries(work)));
-        ExecutorService workers = Executors.newFixedThreadPool(parallel, task -> Threads.daemon("banyan-list", task));
+        ExecutorService workers = Executors.newFixedThreadPool(
+                parallel, Thread.ofPlatform().name("banyan-list").daemon().factory());
         try {
             for (Future<?> task : workers.invokeAll(tasks)) {
                 task.get();

@@ -6,7 +6,6 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Json;
-import dev.banyan.server.cli.Threads;
 import dev.banyan.server.cli.client.LineStream;
 import dev.banyan.server.cli.client.QueryClient;
 import dev.banyan.server.cli.options.NodeOptions;
@@ -130,8 +129,8 @@ public final class AnswerCommand implements Runnable {
         }
         try {
             CompletableFuture<byte[]> output = new CompletableFuture<>();
-            Threads.daemon("answer", () -> readStdout(program, output)).start();
-            Threads.daemon("answer", () -> writeStdin(program, query)).start();
+            Thread.ofPlatform().name("answer").daemon().start(() -> readStdout(program, output));
+            Thread.ofPlatform().name("answer").daemon().start(() -> writeStdin(program, query));
             byte[] response = output.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (response.length > RESPONSE_BYTES_MAX) {
                 throw new CommandFailedException(

@@ -2,7 +2,6 @@ package dev.banyan.server.cli.messaging;
 
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.Threads;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,8 +23,8 @@ final class PositionSaver implements AutoCloseable {
     private final Console console;
     private final PrintedEvents printed;
     private final Acknowledger acknowledger;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(task -> Threads.daemon("banyan-acknowledger", task));
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("banyan-acknowledger").daemon().factory());
     private boolean suppressesWarning;
     private boolean hasStoppedSaving;
 
