@@ -330,10 +330,6 @@ public final class OverlayNode implements Overlay {
         return settings;
     }
 
-    public void followActorSystem(Consumer<ActorSystem<?>> follower) {
-        follower.accept(system());
-    }
-
     /** The ActorSystem that now runs this core node's Pekko Cluster. For tests and diagnostics. */
     public ActorSystem<?> clusterSystem() {
         return control.cluster().orElseThrow().system();

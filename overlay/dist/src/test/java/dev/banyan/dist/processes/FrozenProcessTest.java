@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.dist.processes.ProcessFleet.Interior;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,9 +77,7 @@ class FrozenProcessTest {
         Instant begin = Instant.now();
         NodeProcess thawed = freeze("ninety.bin", Duration.ofSeconds(90));
 
-        // The admin API runs on the ActorSystem, so its port is closed while the node replaces that system.
         await("the node is a member again")
-                .ignoreException(UncheckedIOException.class)
                 .failFast(() -> assertThat(thawed.isAlive()).as(thawed.output()).isTrue())
                 .until(() -> thawed.journalHas("CONTROL_RESTORED", begin));
         assertThat(thawed.journalHas("CONTROL_LOST", begin)).isTrue();

@@ -45,10 +45,4 @@ public record AdminSettings(
                 section.intBetween(1, 100_000, "subscriber-limit", TopicSettings.HTTP_SUBSCRIBER_LIMIT),
                 TopicTokensFile.read(section, "topic-tokens-file"));
     }
-
-    /** Returns a copy with another port, so that a node can bind the same port after replacing its ActorSystem. */
-    public AdminSettings withPort(int newPort) {
-        return new AdminSettings(
-                host, newPort, requestLimitBytes, requestTimeout, streamLimit, readToken, subscriberLimit, topicTokens);
-    }
 }

@@ -40,7 +40,10 @@ final class HealthProbe {
                     var _ = check();
                 }
             }
-            CompletableFuture.delayedExecutor(POLL_INTERVAL_SECONDS, TimeUnit.SECONDS)
+            CompletableFuture.delayedExecutor(
+                            POLL_INTERVAL_SECONDS,
+                            TimeUnit.SECONDS,
+                            node.system().executionContext())
                     .execute(this::pollUntilStopped);
         });
     }

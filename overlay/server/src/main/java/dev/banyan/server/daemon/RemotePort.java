@@ -3,9 +3,7 @@ package dev.banyan.server.daemon;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.base.text.WarningBackoff;
-import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.deploy.DeploymentService;
-import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.net.security.NodeTls;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.server.access.AccessDirectory;
@@ -24,36 +22,25 @@ import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the remote port, which offers the admin API to other machines over TLS. Binds it again whenever the node's ActorSystem is
- * replaced. This class is not loaded if the port is disabled. Thread-safe.
+ * Serves the remote port, which offers the admin API to other machines over TLS. This class is not loaded if the port
+ * is disabled. Thread-safe.
  */
 final class RemotePort {
     private static final Logger LOG = LoggerFactory.getLogger(RemotePort.class);
-    private static final Duration BIND_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration CERTIFICATE_RELOAD_INTERVAL = Duration.ofSeconds(5);
 
-    private final AdminSettings adminSettings;
-    private final NodeAdmin backend;
     private final RemoteGateway gateway;
 
-    // Guarded by this object.
+    /** Used by one certificate reload at a time. */
     private final WarningBackoff warnings = new WarningBackoff();
-    private boolean hasServed;
 
-    private RemotePort(RemoteSettings settings, AdminSettings adminSettings, OverlayNode node, NodeAdmin backend)
-            throws IOException {
-        this.adminSettings = adminSettings;
-        this.backend = backend;
+    private RemotePort(RemoteSettings settings, OverlayNode node, NodeAdmin backend) throws IOException {
         AccessDirectory directory =
                 AccessDirectory.in(node.settings().stateDirectory().orElseThrow());
         NodeTls nodeTls = node.trust().tls().orElseThrow();
@@ -90,56 +77,34 @@ final class RemotePort {
     }
 
     /**
-     * Starts serving. Blocks.
+     * Starts serving, and schedules certificate reloads. Blocks.
      *
      * @throws OverlayException if the port cannot be bound or its certificate cannot be read
      */
     static RemotePort open(RemoteSettings settings, AdminSettings adminSettings, OverlayNode node, NodeAdmin backend) {
         try {
-            RemotePort port = new RemotePort(settings, adminSettings, node, backend);
-            node.followActorSystem(port::serve);
+            RemotePort port = new RemotePort(settings, node, backend);
+            ActorSystem<?> system = node.system();
+            AdminServer.startRemote(system, adminSettings, port.gateway, backend);
+            system.scheduler()
+                    .scheduleWithFixedDelay(
+                            CERTIFICATE_RELOAD_INTERVAL,
+                            CERTIFICATE_RELOAD_INTERVAL,
+                            port::reloadOrWarn,
+                            system.dispatchers().lookup(DispatcherSelector.blocking()));
             return port;
         } catch (IOException e) {
             throw new OverlayException("the remote port cannot start: " + e.getMessage(), e);
         }
     }
 
-    /** Binds the port and schedules certificate reloads. A failed first bind aborts start-up; a rebind is retried. */
-    private synchronized void serve(ActorSystem<?> system) {
-        if (system.getWhenTerminated().toCompletableFuture().isDone()) {
-            return;
-        }
-        CompletionStage<AdminServer> started = AdminServer.startRemote(system, adminSettings, gateway, backend);
-        try {
-            started.toCompletableFuture()
-                    .orTimeout(NodeActors.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-        } catch (CompletionException e) {
-            OverlayException failure = e.getCause() instanceof OverlayException known
-                    ? known
-                    : new OverlayException("the remote port cannot start: " + e.getCause(), e);
-            if (!hasServed) {
-                throw failure;
-            }
-            warnIfDue(failure.getMessage() + "; retrying");
-            CompletableFuture.delayedExecutor(BIND_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, ListenerThreads.POOL)
-                    .execute(() -> serve(system));
-            return;
-        }
-        hasServed = true;
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        CERTIFICATE_RELOAD_INTERVAL,
-                        CERTIFICATE_RELOAD_INTERVAL,
-                        this::reloadOrWarn,
-                        system.dispatchers().lookup(DispatcherSelector.blocking()));
-    }
-
     private void reloadOrWarn() {
         try {
             reloadCertificates();
         } catch (OverlayException e) {
-            warnIfDue(String.valueOf(e.getMessage()));
+            if (warnings.shouldLog(System.nanoTime())) {
+                LOG.warn("{}", e.getMessage());
+            }
         }
     }
 
@@ -149,12 +114,6 @@ final class RemotePort {
             gateway.tls().refresh();
         } catch (IOException e) {
             throw new OverlayException("the remote port keeps its previous certificate: " + e.getMessage(), e);
-        }
-    }
-
-    private synchronized void warnIfDue(String message) {
-        if (warnings.shouldLog(System.nanoTime())) {
-            LOG.warn("{}", message);
         }
     }
 

@@ -7,8 +7,6 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.TransferStatus;
-import dev.banyan.overlay.base.text.WarningBackoff;
-import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.group.enrol.Enrolment;
 import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.net.link.EnrolmentPort;
@@ -18,12 +16,10 @@ import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
-import dev.banyan.server.admin.console.ConsoleSessions;
 import dev.banyan.server.admin.image.NodeImages;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.routes.AdminServer;
 import dev.banyan.server.admin.routes.MetricsServer;
-import dev.banyan.server.admin.routes.TopicGateway;
 import dev.banyan.server.admin.routes.TopicTokens;
 import dev.banyan.server.daemon.tracing.TraceExport;
 import dev.banyan.server.daemon.tracing.TracingSettings;
@@ -31,22 +27,17 @@ import dev.banyan.server.identity.issuer.IssuerService;
 import dev.banyan.server.identity.issuer.IssuerSettings;
 import dev.banyan.server.mirror.MirrorServer;
 import dev.banyan.server.mirror.setup.HostsRefresher;
-import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,21 +48,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class StandaloneNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StandaloneNode.class);
-    private static final Duration ADMIN_RETRY_DELAY = Duration.ofSeconds(1);
-
-    /** Guarded by this object. */
-    private final WarningBackoff adminWarnings = new WarningBackoff();
 
     private final OverlayNode node;
     private final HostsRefresher hostsRefresher = new HostsRefresher();
     private final GroupMember group;
     private final AdminSettings adminSettings;
-    private final AdminFiles files;
-    private final AdminToken token;
-    private final ConsoleSessions consoleSessions = new ConsoleSessions();
+    private final TopicTokens topicTokens;
     private final NodeAdmin backend;
-    private final TopicGateway topics;
-    private @Nullable AdminServer admin;
+    private volatile @Nullable AdminServer admin;
     private volatile @Nullable MirrorServer mirror;
     private volatile @Nullable RemotePort remote;
     private Optional<MetricsServer> metrics = Optional.empty();
@@ -82,9 +66,7 @@ public final class StandaloneNode implements AutoCloseable {
         this.node = node;
         this.group = node.member(node.settings().mainGroup());
         this.adminSettings = server.admin();
-        this.files = new AdminFiles(node.settings().stateDirectory().orElseThrow());
-        this.token = files.newToken();
-        TopicTokens topicTokens = new TopicTokens(adminSettings.topicTokens());
+        this.topicTokens = new TopicTokens(adminSettings.topicTokens());
         ConfigReloader reloader = new ConfigReloader(node, group, process, settings, topicTokens);
         NodeImages images = new NodeImages(
                 group.deploymentService().startImages(server.mirror().port()),
@@ -104,7 +86,6 @@ public final class StandaloneNode implements AutoCloseable {
             }
             return report;
         });
-        this.topics = new TopicGateway(backend, topicTokens, node.settings().stateDirectory());
         this.ended = node.ended();
     }
 
@@ -132,6 +113,8 @@ public final class StandaloneNode implements AutoCloseable {
         issuer.ifPresent(IssuerService::refuseClone);
         OverlayNode node = OverlayNode.start(settings.config(), issuer.map(EnrolmentPort.class::cast));
         try {
+            AdminFiles files = new AdminFiles(node.settings().stateDirectory().orElseThrow());
+            AdminToken token = files.newToken();
             StandaloneNode standalone = new StandaloneNode(node, server, settings, process);
             if (tracing.enabled()) {
                 TraceExport export = TraceExport.start(tracing);
@@ -151,7 +134,15 @@ public final class StandaloneNode implements AutoCloseable {
             if (server.remote().isPresent()) {
                 standalone.remote = RemotePort.open(server.remote().get(), server.admin(), node, standalone.backend);
             }
-            node.followActorSystem(standalone::serveAdmin);
+            AdminServer admin = AdminServer.start(
+                    node.system(),
+                    server.admin(),
+                    token,
+                    standalone.topicTokens,
+                    node.settings().stateDirectory(),
+                    standalone.backend);
+            files.writeAddress(admin.address());
+            standalone.admin = admin;
             standalone.group.history().onNewOrChangedFile(StandaloneNode::logReceived);
             standalone.group.history().onTransferEnd(StandaloneNode::logIncomplete);
             standalone.group.eventLog().addSynchronousListener(StandaloneNode::logTreeChange);
@@ -194,57 +185,6 @@ public final class StandaloneNode implements AutoCloseable {
             @Override
             public void setLogLevel(String level) {}
         });
-    }
-
-    /**
-     * Binds the admin port. If the first bind fails, the node's start-up is aborted. Later binds, which follow a
-     * replacement of the ActorSystem, are retried.
-     */
-    private synchronized void serveAdmin(ActorSystem<?> system) {
-        if (system.getWhenTerminated().toCompletableFuture().isDone()) {
-            return;
-        }
-        boolean isFirstBind = admin == null;
-        AdminSettings bindSettings = isFirstBind ? adminSettings : adminSettings.withPort(boundAdminPort());
-        try {
-            AdminServer server = AdminServer.start(system, bindSettings, token, consoleSessions, topics, backend)
-                    .toCompletableFuture()
-                    .get(NodeActors.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            // Write the address file only once: the address never changes, and a full disk must not prevent rebinding.
-            if (isFirstBind) {
-                files.writeAddress(server.address());
-            }
-            admin = server;
-        } catch (ExecutionException e) {
-            retryAdminOrThrow(
-                    system,
-                    isFirstBind,
-                    e.getCause() instanceof OverlayException known ? known : adminStartFailure(e.getCause()));
-        } catch (TimeoutException e) {
-            retryAdminOrThrow(system, isFirstBind, adminStartFailure(e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private static OverlayException adminStartFailure(@Nullable Throwable cause) {
-        return new OverlayException("the admin API cannot start: " + cause, cause);
-    }
-
-    private int boundAdminPort() {
-        AdminServer running = admin;
-        return running == null ? adminSettings.port() : running.address().getPort();
-    }
-
-    private void retryAdminOrThrow(ActorSystem<?> system, boolean isFirstBind, OverlayException why) {
-        if (isFirstBind) {
-            throw why;
-        }
-        if (adminWarnings.shouldLog(System.nanoTime())) {
-            LOG.warn("{}; retrying every {}", why.getMessage(), Durations.format(ADMIN_RETRY_DELAY));
-        }
-        CompletableFuture.delayedExecutor(ADMIN_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS, ListenerThreads.POOL)
-                .execute(() -> serveAdmin(system));
     }
 
     private static void logReceived(ReceivedFile file) {
@@ -319,7 +259,7 @@ public final class StandaloneNode implements AutoCloseable {
     }
 
     /** Returns one line with the node's name, group and addresses. */
-    public synchronized String summary() {
+    public String summary() {
         AdminServer running = admin;
         RemotePort port = remote;
         String addresses = node.settings().edge().isEdge() ? "edge" : "control " + node.controlAddress();

@@ -26,10 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * Serves a node's registry mirror and HTTP mirror on the loopback address. Does not depend on the ActorSystem, so pulls
- * continue while the node replaces its ActorSystem.
- */
+/** Serves a node's registry mirror and HTTP mirror on the loopback address. */
 public final class MirrorServer implements AutoCloseable {
     /** Bearer tokens that carry a certificate chain or many scopes can be tens of kilobytes long. */
     private static final int HEADER_BYTES_MAX = 32 * 1024;

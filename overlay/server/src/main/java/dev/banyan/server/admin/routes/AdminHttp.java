@@ -27,12 +27,14 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.TLSClosing;
+import org.apache.pekko.stream.TLSProtocol.SendBytes;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.stream.scaladsl.TLSPlacebo;
@@ -51,6 +53,8 @@ final class AdminHttp {
     private static final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> PLAIN_TEXT =
             BidiFlow.<SslTlsOutbound, SslTlsOutbound, SessionBytes, SslTlsInbound>fromFunctions(out -> out, in -> in)
                     .atop(TLSPlacebo.apply().asJava());
+
+    private static final SslTlsOutbound WEBSOCKET_PING = new SendBytes(ByteString.fromInts(0x89, 0));
 
     private final ActorSystem<?> system;
     private final ServerSettings settings;
@@ -88,7 +92,7 @@ final class AdminHttp {
                 Attributes.apply(new Attributes.CancellationStrategy(Attributes.cancellationStrategyAfterDelay(
                         settings.streamCancellationDelay(), Attributes.cancellationStrategyFailStage())));
         var sealed = routes.sealedRoute().handler(system);
-        this.respond = request -> sealed.apply(request).thenApply(HttpResponse.class::cast);
+        this.respond = request -> sealed.apply(request).thenApplyAsync(HttpResponse.class::cast, Runnable::run);
     }
 
     /**
@@ -104,7 +108,7 @@ final class AdminHttp {
                     gate.allowIdleUntil(peer, response);
                     return response;
                 })
-                .watchTermination((requests, responses) -> requests.thenCompose(_ -> responses))
+                .watchTermination((requests, responses) -> requests.thenComposeAsync(_ -> responses, Runnable::run))
                 .joinMat(
                         GracefulTerminatorStage.apply(system.classicSystem(), settings)
                                 .asJava(),
@@ -123,7 +127,7 @@ final class AdminHttp {
         Flow<SslTlsInbound, SslTlsInbound, NotUsed> input = Flow.fromFunction(in ->
                 in instanceof SessionBytes data ? new SessionBytes(data.session(), chunks.split(data.bytes())) : in);
         BidiFlow<SslTlsOutbound, SslTlsOutbound, SslTlsInbound, SslTlsInbound, NotUsed> pings =
-                BidiFlow.fromFlows(new WebSocketPings(upgraded::isDone, pingInterval), input);
+                BidiFlow.fromFlows(withPingsAfter(upgraded), input);
         AtomicReference<HttpRequest> currentRequest = new AtomicReference<>();
         BidiFlow<HttpResponse, HttpResponse, HttpRequest, HttpRequest, NotUsed> exchanges = BidiFlow.fromFunctions(
                 response -> {
@@ -141,16 +145,28 @@ final class AdminHttp {
         return handler(connection.remoteAddress())
                 .join(exchanges.atop(protocol).atop(pings).atop(transport).atop(probe.observer()))
                 .watchTermination((running, closed) -> {
-                    // A WebSocket has no idle timeout: it may be silent for hours, as when its client reads a pipe.
-                    var _ = upgraded.thenRun(() -> gate.allowIdleUntil(connection.remoteAddress(), closed));
                     terminators.registerConnection(running.second(), system.executionContext());
-                    closed.whenComplete((_, _) -> terminators.removeConnection(running.second()));
+                    CompletionStage<Done> unregistered = closed.whenCompleteAsync(
+                            (_, _) -> terminators.removeConnection(running.second()), system.executionContext());
+                    // A WebSocket has no idle timeout: it may be silent for hours, as when its client reads a pipe.
+                    var _ = upgraded.thenRun(() -> gate.allowIdleUntil(connection.remoteAddress(), unregistered));
                     return running.first();
                 })
                 .join(routes.connectionFlow(connection))
                 .addAttributes(delayedCancellation)
                 .run(system)
                 .exceptionally(_ -> Done.getInstance());
+    }
+
+    /**
+     * Adds pings to the output of a connection once it is a WebSocket. Under back-pressure, this node does not read far
+     * enough to see that the peer has closed the connection, so only a failed write reveals that the peer is gone. Pekko's
+     * own pings stop under back-pressure. Each element is a whole frame, so a ping fits between any two elements.
+     */
+    private Flow<SslTlsOutbound, SslTlsOutbound, NotUsed> withPingsAfter(CompletionStage<Done> upgraded) {
+        Source<SslTlsOutbound, ?> pings = Source.completionStage(upgraded)
+                .flatMapConcat(_ -> Source.tick(pingInterval, pingInterval, WEBSOCKET_PING));
+        return Flow.<SslTlsOutbound>create().merge(pings, /* eagerComplete= */ true);
     }
 
     CompletionStage<Done> streamsDrained(Duration timeout) {
@@ -162,8 +178,9 @@ final class AdminHttp {
         // Pekko HTTP does not wait for connections that have become WebSockets.
         CompletableFuture<Void> webSocketsClosed =
                 routes.streams.webSocketsClosed().completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
-        return FutureConverters.asJava(
-                        terminators.terminate(DurationConverters.toScala(timeout), system.executionContext()))
-                .thenCombine(webSocketsClosed, (_, _) -> Done.getInstance());
+        return webSocketsClosed.thenCombine(
+                FutureConverters.asJava(
+                        terminators.terminate(DurationConverters.toScala(timeout), system.executionContext())),
+                (_, _) -> Done.getInstance());
     }
 }

@@ -15,6 +15,7 @@ import dev.banyan.server.admin.console.ConsoleSessions;
 import dev.banyan.server.admin.console.ConsoleSessions.Scope;
 import dev.banyan.server.admin.routes.ApiRoute.LocalRule;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /** Serves the admin port: authenticates a client, and offers it the routes whose access rule it satisfies. */
 final class AdminRoutes extends PortRoutes {
-    final ConsoleSessions sessions;
+    final ConsoleSessions sessions = new ConsoleSessions();
     final PublishRoutes publishing;
     final SubscribeRoutes subscribing;
     final QuestionRoutes questions;
@@ -44,19 +45,18 @@ final class AdminRoutes extends PortRoutes {
             ActorSystem<?> system,
             AdminSettings settings,
             AdminToken token,
-            ConsoleSessions sessions,
-            TopicGateway topics,
+            TopicTokens topicTokens,
+            Optional<Path> stateDirectory,
             AdminBackend backend,
             HostRule hosts,
             PortGate gate) {
         super(system, settings, backend, gate, new OpenStreams(system, settings));
-        this.sessions = sessions;
-        this.publishing = new PublishRoutes(system, settings, backend.topics(), streams, topics);
-        this.subscribing = new SubscribeRoutes(system, settings, backend.topics(), streams, topics);
+        this.publishing = new PublishRoutes(system, settings, backend.topics(), streams, stateDirectory);
+        this.subscribing = new SubscribeRoutes(system, settings, backend.topics(), streams);
         this.questions = new QuestionRoutes(system, settings, backend, streams);
         this.token = token;
         this.hosts = hosts;
-        this.browsers = new BrowserAccess(topics.tokens);
+        this.browsers = new BrowserAccess(topicTokens);
     }
 
     @Override

@@ -1,25 +1,27 @@
 package dev.banyan.server.admin.routes;
 
 import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.banyan.overlay.Await;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.threads.ListenerThreads;
+import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.net.admission.PendingConnections;
 import dev.banyan.overlay.net.admission.PortGate;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
-import dev.banyan.server.admin.console.ConsoleSessions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -41,19 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class AdminServer {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
-
-    /**
-     * Pekko continues requests on the common pool, which by default has one thread on two processors. One request that waits for a disk
-     * would then delay all others.
-     */
-    private static final int COMMON_POOL_THREADS_MIN = 8;
-
-    static {
-        if (System.getProperty("java.util.concurrent.ForkJoinPool.common.parallelism") == null) {
-            ForkJoinPool pool = ForkJoinPool.commonPool();
-            pool.setParallelism(Math.max(pool.getParallelism(), COMMON_POOL_THREADS_MIN));
-        }
-    }
 
     private final PortGate gate;
     private final Supplier<AdminHttp> httpFactory;
@@ -136,18 +125,19 @@ public final class AdminServer {
     }
 
     /**
-     * Binds the admin port and starts serving. The stage fails with an {@link OverlayException} if binding fails.
+     * Binds the admin port and starts serving. Blocks.
      *
      * @param system runs the server, which stops with it
-     * @param sessions may be carried over from the node's previous server, as may {@code topics}
+     * @param stateDirectory holds the idempotency keys of durable topics; if empty, they are kept only in memory
      * @param backend the stages that it returns must complete within {@code banyan.admin.request-timeout}
+     * @throws OverlayException if the port cannot be bound
      */
-    public static CompletionStage<AdminServer> start(
+    public static AdminServer start(
             ActorSystem<?> system,
             AdminSettings settings,
             AdminToken token,
-            ConsoleSessions sessions,
-            TopicGateway topics,
+            TopicTokens topicTokens,
+            Optional<Path> stateDirectory,
             AdminBackend backend) {
         return bind(
                 system,
@@ -160,8 +150,8 @@ public final class AdminServer {
                                 system,
                                 settings,
                                 token,
-                                sessions,
-                                topics,
+                                topicTokens,
+                                stateDirectory,
                                 backend,
                                 new HostRule(settings.host(), address),
                                 gate),
@@ -174,7 +164,7 @@ public final class AdminServer {
      *
      * @param admin provides the timeouts and limits
      */
-    public static CompletionStage<AdminServer> startRemote(
+    public static AdminServer startRemote(
             ActorSystem<?> system, AdminSettings admin, RemoteGateway remote, AdminBackend backend) {
         return bind(
                 system,
@@ -188,7 +178,7 @@ public final class AdminServer {
                         Optional.of(remote.tls()::newEngine)));
     }
 
-    private static CompletionStage<AdminServer> bind(
+    private static AdminServer bind(
             ActorSystem<?> system,
             Port port,
             AdminSettings settings,
@@ -197,19 +187,21 @@ public final class AdminServer {
         try {
             address = InetAddress.getByName(port.host);
         } catch (UnknownHostException e) {
-            return CompletableFuture.failedFuture(port.cannotListen("the host is unknown", e));
+            throw port.cannotListen("the host is unknown", e);
         }
         PortGate gate = PortGate.forHttp(port.section + " port", HttpSettings.idleTimeout(settings));
         AdminServer server = new AdminServer(gate, () -> createHttp.apply(address, gate));
         int backlog = system.settings().config().getInt("pekko.http.server.backlog");
-        return Tcp.get(system)
+        CompletionStage<Tcp.ServerBinding> bound = Tcp.get(system)
                 .bind(address.getHostAddress(), port.number, backlog, List.of(gate), false, Optional.empty())
                 .mapAsyncUnordered(port.connectionsMax, connection -> server.accept(connection, system))
                 .to(Sink.ignore())
-                .run(system)
-                .thenApply(binding -> server.onBound(binding, system))
-                .exceptionallyCompose(failure -> CompletableFuture.failedStage(
-                        port.cannotListen(ClassUtil.getRootCause(failure).getMessage(), failure)));
+                .run(system);
+        try {
+            return server.onBound(Await.result(bound, NodeActors.START_TIMEOUT), system);
+        } catch (OverlayException e) {
+            throw port.cannotListen(ClassUtil.getRootCause(e).getMessage(), e);
+        }
     }
 
     /**
@@ -277,8 +269,7 @@ public final class AdminServer {
     public synchronized CompletionStage<Done> stop(Duration timeout) {
         if (stopped == null) {
             AdminHttp loadedHttp = http;
-            stopped = binding.join()
-                    .unbind()
+            stopped = ListenerThreads.detach(binding.join().unbind())
                     .thenCompose(_ -> loadedHttp == null
                             ? CompletableFuture.completedStage(Done.getInstance())
                             : loadedHttp.terminate(timeout));

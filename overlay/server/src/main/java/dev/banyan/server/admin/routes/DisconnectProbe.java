@@ -76,7 +76,7 @@ final class DisconnectProbe {
 
         Flow<ByteString, ByteString, NotUsed> raiseOnTermination() {
             return Flow.<ByteString>create().watchTermination((notUsed, end) -> {
-                var _ = end.whenComplete((_, _) -> raise());
+                var _ = end.whenCompleteAsync((_, _) -> raise(), Runnable::run);
                 return notUsed;
             });
         }

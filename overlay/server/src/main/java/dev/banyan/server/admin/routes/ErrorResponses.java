@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class ErrorResponses {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
-    static final String RESTARTING = "the node is stopping or rebuilding its control plane; retry later";
+    static final String STOPPING = "the node is stopping; retry later";
 
     /** Matches exception messages, because Pekko has no exception type for using a terminating ActorSystem. */
     private static final Pattern TERMINATING =
@@ -100,14 +100,14 @@ final class ErrorResponses {
             return Responses.error(StatusCodes.FORBIDDEN, String.valueOf(cause.getMessage()));
         }
         if (isShutdown(cause)) {
-            return restarting();
+            return stopping();
         }
         LOG.warn("an admin request could not be completed", cause);
         return Responses.error(
                 StatusCodes.SERVICE_UNAVAILABLE, "the request failed; check the node's log, or retry later");
     }
 
-    /** Whether the failure is due to the ActorSystem terminating, as in a shutdown or a control plane rebuild. */
+    /** Whether the failure is due to the termination of the ActorSystem, when the node stops. */
     static boolean isShutdown(Throwable failure) {
         Throwable cause = unwrap(failure);
         return cause instanceof AbruptStreamTerminationException
@@ -117,8 +117,8 @@ final class ErrorResponses {
                                 .find());
     }
 
-    private static HttpResponse restarting() {
-        return Responses.error(StatusCodes.SERVICE_UNAVAILABLE, RESTARTING);
+    private static HttpResponse stopping() {
+        return Responses.error(StatusCodes.SERVICE_UNAVAILABLE, STOPPING);
     }
 
     static Throwable unwrap(Throwable failure) {
@@ -197,7 +197,7 @@ final class ErrorResponses {
                                 StatusCodes.BAD_REQUEST, e.info().summary())))
                 .matchAny(e -> {
                     if (isShutdown(e)) {
-                        return complete(restarting());
+                        return complete(stopping());
                     }
                     LOG.error("an admin request failed", e);
                     return complete(

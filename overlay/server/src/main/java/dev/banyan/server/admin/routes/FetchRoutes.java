@@ -167,11 +167,13 @@ final class FetchRoutes {
             PortRoutes port, FetchedContent content, long length, Source<ByteString, NotUsed> body) {
         return body.prefixAndTail(1)
                 .runWith(Sink.head(), port.system)
-                .thenApply(parts -> response(
-                        port.streams,
-                        content,
-                        length,
-                        Source.from(parts.first()).concat(parts.second())));
+                .thenApplyAsync(
+                        parts -> response(
+                                port.streams,
+                                content,
+                                length,
+                                Source.from(parts.first()).concat(parts.second())),
+                        port.system.executionContext());
     }
 
     private static HttpResponse response(

@@ -33,7 +33,7 @@ final class HttpSettings {
                         // PortGate closes idle connections instead, because Pekko counts a process pause as idle time.
                         "infinite",
                         "websocket.periodic-keep-alive-max-idle",
-                        // WebSocketPings sends the keep-alives.
+                        // AdminHttp sends the keep-alives.
                         "infinite",
                         "parsing.max-content-length",
                         settings.requestLimitBytes(),

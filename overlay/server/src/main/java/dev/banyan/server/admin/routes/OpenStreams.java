@@ -95,10 +95,12 @@ final class OpenStreams extends AllDirectives {
     /** For {@code watchTermination}: counts the stream while it runs. */
     <T> T counted(T materialized, CompletionStage<Done> end) {
         openCount.incrementAndGet();
-        end.whenComplete((_, _) -> {
-            lastChangeNanos = System.nanoTime();
-            openCount.decrementAndGet();
-        });
+        end.whenCompleteAsync(
+                (_, _) -> {
+                    lastChangeNanos = System.nanoTime();
+                    openCount.decrementAndGet();
+                },
+                Runnable::run);
         return materialized;
     }
 
@@ -120,7 +122,7 @@ final class OpenStreams extends AllDirectives {
                         .via(upload.<Object>map(result -> result))
                         .watchTermination(this::counted)
                         .runWith(Sink.head(), materializer)
-                        .thenApply(result -> Responses.json(success, result))
+                        .thenApplyAsync(result -> Responses.json(success, result), system.executionContext())
                         .exceptionally(ErrorResponses::ofFailure)))));
     }
 
@@ -168,7 +170,7 @@ final class OpenStreams extends AllDirectives {
         CompletableFuture<Done> closed = end.toCompletableFuture();
         Object key = new Object();
         openWebSockets.put(key, closed);
-        end.whenComplete((_, _) -> openWebSockets.remove(key));
+        end.whenCompleteAsync((_, _) -> openWebSockets.remove(key), Runnable::run);
         return materialized;
     }
 
@@ -217,7 +219,7 @@ final class OpenStreams extends AllDirectives {
                         ByteString.emptyByteString(),
                         (received, more) -> sizeCheck.apply(received.concat(more)),
                         system)
-                .thenApply(Optional::of);
+                .thenApplyAsync(Optional::of, Runnable::run);
     }
 
     /** For {@code recover}: turns a failure into the last element of a stream. */
@@ -237,7 +239,7 @@ final class OpenStreams extends AllDirectives {
             return String.valueOf(cause.getMessage());
         }
         if (ErrorResponses.isShutdown(cause)) {
-            return ErrorResponses.RESTARTING;
+            return ErrorResponses.STOPPING;
         }
         LOG.warn("an admin API stream failed", cause);
         return "the stream failed; see the node's log";

@@ -2,18 +2,22 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.threads.ListenerThreads;
+import dev.banyan.overlay.base.threads.SerialExecutor;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.json.PostReceipt;
 import dev.banyan.server.admin.json.PublishReport;
 import dev.banyan.server.admin.request.BadRequestException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,7 +57,10 @@ final class PublishRoutes extends AllDirectives {
     private final AdminSettings settings;
     private final TopicBackend backend;
     private final OpenStreams streams;
-    private final TopicGateway gateway;
+    private final SharedPublishers publishers;
+    private final Optional<KeyJournal> journal;
+    private final IdempotencyKeys<KeyedPublication.Result> idempotencyKeys =
+            new IdempotencyKeys<>(IdempotencyKeys.KEYS_MAX, System::nanoTime);
     private final SharedBudget requestBudget = new SharedBudget(REQUESTS_MAX);
     private final SharedBudget bodyByteBudget = new SharedBudget(TOTAL_BODY_BYTES_MAX);
 
@@ -62,12 +69,15 @@ final class PublishRoutes extends AllDirectives {
             AdminSettings settings,
             TopicBackend backend,
             OpenStreams streams,
-            TopicGateway gateway) {
+            Optional<Path> stateDirectory) {
         this.system = system;
         this.settings = settings;
         this.backend = backend;
         this.streams = streams;
-        this.gateway = gateway;
+        this.publishers = new SharedPublishers(backend, system.executionContext());
+        // The executor's queue needs no limit, because only requests in progress add tasks.
+        this.journal = stateDirectory.map(directory -> new KeyJournal(
+                directory, new SerialExecutor(ListenerThreads.POOL), System::currentTimeMillis, System::nanoTime));
     }
 
     /** Publishes the body of a request, and responds with the receipt. */
@@ -103,7 +113,7 @@ final class PublishRoutes extends AllDirectives {
         if (messages.stream().mapToLong(PostedMessage::bytes).sum() > backend.messageBytesMax()) {
             throw tooLarge();
         }
-        Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish = outgoing -> gateway.publishers
+        Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish = outgoing -> publishers
                 .publish(access, target, recheckMessageSizes(outgoing))
                 .thenApply(outcome -> response(outcome, target));
         String key = request.getHeader("Idempotency-Key").map(HttpHeader::value).orElse(null);
@@ -119,9 +129,9 @@ final class PublishRoutes extends AllDirectives {
         String contentDigest = digest(List.of(target.options().receivers(), batch, headers), body);
         KeyedPublication.Request keyed = new KeyedPublication.Request(
                 IdempotencyKeys.qualified(access, key), fingerprint, contentDigest, target, messages);
-        KeyedPublication publication = new KeyedPublication(system, backend, gateway.journal, keyed, publish);
+        KeyedPublication publication = new KeyedPublication(system, backend, journal, keyed, publish);
         Instant began = Instant.now();
-        return gateway.idempotencyKeys
+        return idempotencyKeys
                 .executeOnce(
                         access,
                         key,

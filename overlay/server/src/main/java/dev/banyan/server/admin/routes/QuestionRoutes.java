@@ -4,6 +4,7 @@ import static dev.banyan.server.admin.routes.Responses.notFound;
 import static dev.banyan.server.admin.routes.Responses.ok;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.json.AnswersReport;
@@ -96,7 +97,8 @@ final class QuestionRoutes extends AllDirectives {
                     : backend.questions(topic).answerLater(responder);
             // This callback runs even if the response is never sent. The stream then ends when its subscription times
             // out or the ActorSystem stops.
-            materialized.first().second().whenComplete((_, _) -> stopResponder(registration, responderQueries));
+            ListenerThreads.detach(materialized.first().second())
+                    .whenComplete((_, _) -> stopResponder(registration, responderQueries));
             Source<QuestionLine, NotUsed> lines =
                     materialized.second().via(onLeaveKillSwitch.flow()).watchTermination(streams::counted);
             return complete(Responses.lines(lines, RESPONDER_KEEP_ALIVE));

@@ -36,10 +36,12 @@ final class RemoteConnections {
         Connection connection = new Connection();
         openConnections.put(incoming.remoteAddress(), connection);
         return incoming.flow().via(connection.killSwitch.flow()).watchTermination((value, ended) -> {
-            ended.whenComplete((_, _) -> {
-                openConnections.remove(incoming.remoteAddress(), connection);
-                connection.onClosed();
-            });
+            ended.whenCompleteAsync(
+                    (_, _) -> {
+                        openConnections.remove(incoming.remoteAddress(), connection);
+                        connection.onClosed();
+                    },
+                    system.executionContext());
             return value;
         });
     }

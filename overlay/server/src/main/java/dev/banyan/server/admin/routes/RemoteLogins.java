@@ -46,7 +46,7 @@ final class RemoteLogins {
             throw new BadRequestException("'grant' must be the name of a grant, as 'banyan access list' shows it");
         }
         CompletionStage<HttpResponse> response = request.gateway()
-                .authenticator
+                .authenticator()
                 .openSession(given.grant(), given.jwt())
                 .thenApply(session -> {
                     request.setCaller(session.caller());
@@ -74,18 +74,18 @@ final class RemoteLogins {
         boolean readOnly = request.body(ConsoleCodeRequest.class).readOnly().orElse(false);
         Caller caller = readOnly ? request.caller().readOnly() : request.caller();
         return ok(new ConsoleCode(
-                "/console#" + request.gateway().consoleSessions.newLoginCode(caller),
+                "/console#" + request.port().consoleSessions.newLoginCode(caller),
                 ConsoleSessions.CODE_LIFETIME.toSeconds(),
                 caller.grant().permissions().verbs().equals(List.of(Verb.READ))));
     }
 
     static Route openConsole(RemoteRequest request) {
-        RemoteConsoles.Login login = request.gateway()
+        RemoteConsoles.Login login = request.port()
                 .consoleSessions
                 .open(request.body(ConsoleLoginRequest.class).code())
                 .orElseThrow(() -> new UnauthenticatedException(
                         null, "this login URL was already used or has expired; run 'banyan console' for a new one"));
-        request.setCaller(request.gateway().authenticator.revalidate(login.caller()));
+        request.setCaller(request.gateway().authenticator().revalidate(login.caller()));
         return complete(Responses.json(StatusCodes.OK, new ConsoleStarted(GrantReport.of(login.caller()), login.key()))
                 .addHeader(SetCookie.create(login.cookie())));
     }
@@ -96,7 +96,7 @@ final class RemoteLogins {
 
     static Route endConsole(RemoteRequest request) {
         request.requireEmptyBody();
-        request.gateway().consoleSessions.end(request.http);
+        request.port().consoleSessions.end(request.http);
         return ok(Map.of());
     }
 }

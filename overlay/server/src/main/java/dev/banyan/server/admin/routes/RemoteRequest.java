@@ -102,17 +102,15 @@ final class RemoteRequest extends ApiRequest {
         Caller client = caller();
         String key = header("Idempotency-Key")
                 .filter(given -> !given.isEmpty())
-                .map(given -> gateway()
-                        .idempotencyKeys
-                        .bind(
-                                List.of(
-                                        client.grant().id(),
-                                        client.subject(),
-                                        http.getUri().getPathString(),
-                                        environment(),
-                                        given),
-                                body(),
-                                () -> canonicalBody.apply(new String(body(), StandardCharsets.UTF_8))))
+                .map(given -> port.idempotencyKeys.bind(
+                        List.of(
+                                client.grant().id(),
+                                client.subject(),
+                                http.getUri().getPathString(),
+                                environment(),
+                                given),
+                        body(),
+                        () -> canonicalBody.apply(new String(body(), StandardCharsets.UTF_8))))
                 .orElse("");
         return new Requester(client.subject(), client.job(), key, client.grantSelector());
     }
@@ -126,9 +124,9 @@ final class RemoteRequest extends ApiRequest {
             isAuditDeferred = true;
         }
         String grant = caller().grant().name();
-        gateway().operations.add(grant, 1);
+        port.operations.add(grant, 1);
         work.whenComplete((result, failure) -> {
-            gateway().operations.release(grant, 1);
+            port.operations.release(grant, 1);
             if (failure == null) {
                 auditIfRequired(AuditEntry.OK, summary(result));
             } else {
@@ -158,7 +156,7 @@ final class RemoteRequest extends ApiRequest {
 
     /** Lets the caller's grant follow and cancel a transfer that this request has started. */
     SendReport registerOwner(SendReport transfer) {
-        gateway().transferOwners.add(caller(), transfer.id());
+        port.transferOwners.add(caller(), transfer.id());
         return transfer;
     }
 
@@ -237,7 +235,7 @@ final class RemoteRequest extends ApiRequest {
                 result,
                 Objects.requireNonNullElse(detail, ""));
         try {
-            gateway().audit.append(part, entry);
+            gateway().audit().append(part, entry);
         } catch (IOException e) {
             // Do not fail the request: a full disk must not block a rollback. Do not warn about anonymous requests,
             // which could flood the node's log.

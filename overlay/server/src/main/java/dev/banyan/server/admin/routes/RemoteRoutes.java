@@ -58,6 +58,13 @@ final class RemoteRoutes extends PortRoutes {
             .remote(RemoteRule.can(Verb.READ), request -> request.port().notServed(request.http));
 
     final RemoteGateway gateway;
+    final RemoteConsoles consoleSessions = new RemoteConsoles();
+    final TransferOwners transferOwners = new TransferOwners();
+    final RequestKeys idempotencyKeys = new RequestKeys();
+
+    /** Counts and limits the running commands and WebSocket uploads of each access grant. */
+    final GrantShares operations = new GrantShares(OPERATIONS_PER_GRANT_MAX, Long.MAX_VALUE);
+
     final GrantShares uploadMemoryShares =
             new GrantShares(UploadRoutes.BUFFERED_BYTES_MAX / 2, UploadRoutes.BUFFERED_BYTES_MAX);
 
@@ -77,7 +84,7 @@ final class RemoteRoutes extends PortRoutes {
                 gate,
                 new OpenStreams(system, settings, STREAMS_MAX, "remote operations is reached; retry later"));
         this.gateway = gateway;
-        this.connections = new RemoteConnections(system, gateway.authenticator);
+        this.connections = new RemoteConnections(system, gateway.authenticator());
         this.exceptions = ErrorResponses.exceptionHandler(settings);
     }
 
@@ -150,14 +157,14 @@ final class RemoteRoutes extends PortRoutes {
     /** Whether the grant may start another operation. Only audited routes start one; the registry's streamed routes have their own limit. */
     private boolean isBelowOperationLimit(RemoteRequest request) {
         return request.route.auditAction.isEmpty()
-                || gateway.operations.hasRoom(request.caller().grant().name(), 1);
+                || operations.hasRoom(request.caller().grant().name(), 1);
     }
 
     private void authenticate(RemoteRequest request) {
         HttpRequest http = request.http;
         Caller caller = token(http)
-                .map(gateway.authenticator::authenticate)
-                .or(() -> gateway.consoleSessions.caller(http).map(gateway.authenticator::revalidate))
+                .map(gateway.authenticator()::authenticate)
+                .or(() -> consoleSessions.caller(http).map(gateway.authenticator()::revalidate))
                 .orElseThrow(() -> new UnauthenticatedException(
                         null,
                         isRegistry(http)

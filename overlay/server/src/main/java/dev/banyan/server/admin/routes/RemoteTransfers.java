@@ -72,14 +72,14 @@ final class RemoteTransfers {
 
     static Route list(RemoteRequest request) {
         List<TransferReport> own = request.backend().transfers().reports().stream()
-                .filter(transfer -> request.gateway().transferOwners.isOwner(request.caller(), transfer.id()))
+                .filter(transfer -> request.port().transferOwners.isOwner(request.caller(), transfer.id()))
                 .toList();
         return ok(Map.of("transfers", own));
     }
 
     /** Throws unless the caller's grant started the transfer. The error does not reveal whether the transfer exists. */
     static void requireOwnTransfer(RemoteRequest request) {
-        if (!request.gateway().transferOwners.isOwner(request.caller(), id(request))) {
+        if (!request.port().transferOwners.isOwner(request.caller(), id(request))) {
             throw new ForbiddenException(
                     "transfer " + id(request) + " was not started with this grant, or the node has restarted since");
         }

@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.server.admin.upload.UploadLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -67,8 +68,11 @@ final class RemoteWork {
                 })
                 .watchTermination((value, ended) -> {
                     request.trackAndAuditResultOf(result);
-                    ended.whenComplete((_, failure) -> result.completeExceptionally(
-                            failure == null ? new OverlayException("the client has closed the connection") : failure));
+                    ListenerThreads.detach(ended)
+                            .whenComplete((_, failure) -> result.completeExceptionally(
+                                    failure == null
+                                            ? new OverlayException("the client has closed the connection")
+                                            : failure));
                     return value;
                 });
     }

@@ -305,7 +305,7 @@ final class RouteTable {
                 .remote(rule, request -> {
                     String reference = request.pathVariables.getOrDefault("reference", "");
                     return request.gateway()
-                            .registry
+                            .registry()
                             .serve(operation, request.http, request.caller(), request.name(), reference);
                 });
     }

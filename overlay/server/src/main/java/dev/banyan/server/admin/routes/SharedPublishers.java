@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.server.admin.TopicBackend;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,9 +26,6 @@ final class SharedPublishers {
 
     /** Charged to the publish buffer per message that lists no recipients, to bound the number of pending receipts. */
     private static final int OVERHEAD_BYTES = 256;
-
-    /** A direct executor would run callbacks under locks. */
-    private static final Executor CALLBACKS = ForkJoinPool.commonPool();
 
     private static final class Shared {
         final Publisher<byte[]> publisher;
@@ -51,13 +48,16 @@ final class SharedPublishers {
     }
 
     private final TopicBackend backend;
+    private final Executor callbacks;
 
     /** The least recently used first. */
     private final Map<PublishTarget, Shared> publishersByTarget = new LinkedHashMap<>(16, 0.75f, true);
 
     private boolean checkScheduled;
 
-    SharedPublishers(TopicBackend backend) {
+    /** @param callbacks must not run a task on the calling thread, which may hold a lock */
+    SharedPublishers(TopicBackend backend, Executor callbacks) {
+        this.callbacks = callbacks;
         this.backend = backend;
     }
 
@@ -92,7 +92,7 @@ final class SharedPublishers {
                             message -> publisher.publish(message.value().toArray(), message.headers()),
                             backend.topicSettings().publishBufferBytes(),
                             overhead,
-                            CALLBACKS));
+                            callbacks));
             publishersByTarget.put(target, shared);
             scheduleIdleCheck();
         }
@@ -111,7 +111,7 @@ final class SharedPublishers {
     private void scheduleIdleCheck() {
         if (!checkScheduled && !publishersByTarget.isEmpty()) {
             checkScheduled = true;
-            CompletableFuture.delayedExecutor(IDLE_CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS)
+            CompletableFuture.delayedExecutor(IDLE_CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS, ListenerThreads.POOL)
                     .execute(this::closeIdle);
         }
     }

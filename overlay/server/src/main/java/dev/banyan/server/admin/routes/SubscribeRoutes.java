@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.pekko.Done;
@@ -63,19 +64,16 @@ final class SubscribeRoutes extends AllDirectives {
     private final OpenStreams subscriberStreams;
 
     private final Duration keepAlive;
-    private final long runId;
+
+    /** A random number in the IDs of Server-Sent Events, to tell this run's IDs from those of other runs or nodes. */
+    private final long runId = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
 
     /** Cancels a subscription whose response is never sent (timeout, disconnection), so it stops acknowledging. */
     private final Attributes cancelIfUnsent;
 
-    private final DurableSessions sessions;
+    private final DurableSessions sessions = new DurableSessions();
 
-    SubscribeRoutes(
-            ActorSystem<?> system,
-            AdminSettings settings,
-            TopicBackend backend,
-            OpenStreams streams,
-            TopicGateway gateway) {
+    SubscribeRoutes(ActorSystem<?> system, AdminSettings settings, TopicBackend backend, OpenStreams streams) {
         this.system = system;
         this.backend = backend;
         this.adminStreams = streams;
@@ -87,8 +85,6 @@ final class SubscribeRoutes extends AllDirectives {
         this.keepAlive = HttpSettings.keepAlive(settings);
         this.cancelIfUnsent = ActorAttributes.streamSubscriptionTimeout(
                 settings.requestTimeout(), StreamSubscriptionTimeoutTerminationMode.cancel());
-        this.runId = gateway.runId;
-        this.sessions = gateway.sessions;
     }
 
     /** Completes when all streams in {@link #subscriberStreams} have ended and flushed, or soon after the timeout. */

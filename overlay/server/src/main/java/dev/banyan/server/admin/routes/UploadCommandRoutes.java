@@ -33,7 +33,7 @@ final class UploadCommandRoutes {
     private static Requester requester(RemoteRequest request, String uploadId) {
         return request.requester(body -> body.replace(uploadId, "")
                 + request.gateway()
-                        .uploads
+                        .uploads()
                         .get(request.caller(), uploadId)
                         .description()
                         .digest());
@@ -46,7 +46,7 @@ final class UploadCommandRoutes {
         // upload has been found.
         request.caller().restrict(options.selector());
         Deployments view = DeploymentRoutes.deploymentsFor(request).onBehalfOf(requester(request, body.upload()));
-        UploadCommands uploads = request.gateway().uploads;
+        UploadCommands uploads = request.gateway().uploads();
         return RemoteWork.start(
                 request,
                 () -> uploads.deploy(request.caller(), body.upload(), view, body.name(), options, body.dryRun()));
@@ -56,7 +56,7 @@ final class UploadCommandRoutes {
         SendUploadRequest body = request.body(SendUploadRequest.class);
         SendOptions options = RemoteTransfers.restrictToGrant(request, body.options());
         String idempotencyKey = requester(request, body.upload()).requestKey();
-        UploadCommands uploads = request.gateway().uploads;
+        UploadCommands uploads = request.gateway().uploads();
         return RemoteWork.start(
                 request,
                 () -> uploads.send(
@@ -72,7 +72,7 @@ final class UploadCommandRoutes {
         PushUploadRequest body = request.body(PushUploadRequest.class);
         ImageRequest options = options(request, body);
         String idempotencyKey = requester(request, body.upload()).requestKey();
-        UploadCommands uploads = request.gateway().uploads;
+        UploadCommands uploads = request.gateway().uploads();
         return RemoteWork.start(
                 request,
                 () -> uploads.push(

@@ -5,6 +5,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 
 import dev.banyan.overlay.base.BufferPools;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import dev.banyan.server.access.GrantShares;
 import dev.banyan.server.access.Verb;
@@ -61,7 +62,7 @@ final class UploadRoutes {
                 request.caller().requireEnvironment(request.environment());
             }
             return request.gateway()
-                    .uploads
+                    .uploads()
                     .begin(request.caller(), description)
                     .thenApply(upload ->
                             UploadState.of(upload.id(), description.index().chunkBytes(), upload.missingChunks()));
@@ -94,7 +95,7 @@ final class UploadRoutes {
     }
 
     static Route append(RemoteRequest request) {
-        UploadCommands uploads = request.gateway().uploads;
+        UploadCommands uploads = request.gateway().uploads();
         // The body is read even for an unknown upload, because a client that is still sending would miss the response.
         return withBody(
                 request,
@@ -105,7 +106,7 @@ final class UploadRoutes {
     }
 
     static Route remove(RemoteRequest request) {
-        UploadCommands uploads = request.gateway().uploads;
+        UploadCommands uploads = request.gateway().uploads();
         return defer(
                 request,
                 uploads.remove(uploads.get(request.caller(), request.variable(ID)))
@@ -141,7 +142,7 @@ final class UploadRoutes {
                 .getDataBytes()
                 .completionTimeout(BODY_TIMEOUT)
                 .runForeach(part -> part.getByteBuffers().forEach(bytes::writeBytes), request.port().system)
-                .thenApply(_ -> bytes)
+                .thenApplyAsync(_ -> bytes, ListenerThreads.POOL)
                 .toCompletableFuture();
         // A failure of the body or of the handler's checks is thrown into the route, which answers and audits it.
         CompletableFuture<CompletionStage<?>> work = body.thenApply(handler);

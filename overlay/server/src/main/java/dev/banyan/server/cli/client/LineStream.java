@@ -57,9 +57,7 @@ public final class LineStream {
             return true;
         } catch (IOException e) {
             throw new CommandFailedException(
-                    description + " was interrupted: " + e.getMessage()
-                            + "; the node may have stopped or rejoined its cluster",
-                    e);
+                    description + " was interrupted: " + e.getMessage() + "; the node may have stopped", e);
         }
     }
 }

@@ -16,11 +16,9 @@ import dev.banyan.server.admin.request.TransferBodies.SendUploadRequest;
 import dev.banyan.server.admin.request.TransferBodies.TransferLimitRequest;
 import dev.banyan.server.admin.upload.UploadDescription;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Waiting;
 import dev.banyan.tree.config.BitRate;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,11 +28,6 @@ import java.util.Optional;
 public final class TransferClient {
     /** How long the node may delay a progress response. Recipients report once a second, so polling faster would only cost CPU time. */
     public static final Duration LONG_POLL_WAIT = Duration.ofSeconds(1);
-
-    /** The time for which progress requests are retried. A node does not respond while it rejoins its cluster after an eviction. */
-    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
-
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final AdminConnection connection;
 
@@ -117,31 +110,19 @@ public final class TransferClient {
         return connection.upload(target, content, SendReport.class, "the transfer failed");
     }
 
-    /**
-     * Returns the progress of a transfer whose source is the node. Retries for a few seconds if the node is
-     * unavailable.
-     */
+    /** Returns the progress of a transfer whose source is the node. */
     public SendReport progress(String id) {
         return progress(id, false);
     }
 
     /** As {@link #progress(String)}. With {@code longPolls}, the node waits up to {@link #LONG_POLL_WAIT} for the transfer to end. */
     public SendReport progress(String id, boolean longPolls) {
-        long startNanos = System.nanoTime();
-        while (true) {
-            boolean mayRetry = System.nanoTime() - startNanos < RETRY_TIMEOUT.toNanos();
-            try {
-                Response response =
-                        connection.longPoll("/v1/transfers/" + id, longPolls ? LONG_POLL_WAIT : Duration.ZERO);
-                if (!mayRetry || response.status() != HttpURLConnection.HTTP_UNAVAILABLE) {
-                    return connection.read(response, SendReport.class);
-                }
-            } catch (IOException e) {
-                if (!mayRetry) {
-                    throw connection.unreachable(e);
-                }
-            }
-            Waiting.pause(RETRY_INTERVAL);
+        try {
+            return connection.read(
+                    connection.longPoll("/v1/transfers/" + id, longPolls ? LONG_POLL_WAIT : Duration.ZERO),
+                    SendReport.class);
+        } catch (IOException e) {
+            throw connection.unreachable(e);
         }
     }
 

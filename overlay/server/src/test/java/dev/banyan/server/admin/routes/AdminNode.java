@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
 import dev.banyan.server.admin.TestAdminSettings;
-import dev.banyan.server.admin.console.ConsoleSessions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,18 +57,16 @@ final class AdminNode implements AutoCloseable {
         system = ActorSystem.create(Behaviors.empty(), "admin", config());
         try {
             server = start(settings);
-        } catch (ExecutionException e) {
+        } catch (OverlayException e) {
             terminate();
             throw e;
         }
     }
 
     /** One more interface of the same node. */
-    AdminServer start(AdminSettings settings) throws ExecutionException, InterruptedException, TimeoutException {
-        TopicGateway topics = new TopicGateway(backend, new TopicTokens(settings.topicTokens()), Optional.empty());
-        return AdminServer.start(system, settings, token, new ConsoleSessions(), topics, backend)
-                .toCompletableFuture()
-                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    AdminServer start(AdminSettings settings) {
+        return AdminServer.start(
+                system, settings, token, new TopicTokens(settings.topicTokens()), Optional.empty(), backend);
     }
 
     private static Config config() {

@@ -54,7 +54,7 @@ class AdminServerTest {
                             AdminNode.REQUEST_LIMIT,
                             SECOND,
                             AdminNode.STREAM_LIMIT)))
-                    .hasCauseInstanceOf(OverlayException.class)
+                    .isInstanceOf(OverlayException.class)
                     .hasMessageContaining("127.0.0.1:" + taken.getLocalPort())
                     .hasMessageContaining("banyan.admin.port")
                     .hasMessageContaining("Address already in use")
@@ -66,7 +66,7 @@ class AdminServerTest {
     void namesAHostThatDoesNotExist() {
         assertThatThrownBy(() -> node.start(TestAdminSettings.of(
                         "no-such-host.invalid", 0, AdminNode.REQUEST_LIMIT, SECOND, AdminNode.STREAM_LIMIT)))
-                .hasCauseInstanceOf(OverlayException.class)
+                .isInstanceOf(OverlayException.class)
                 .hasMessageContaining("no-such-host.invalid")
                 .hasMessageContaining("banyan.admin.host");
     }
@@ -107,7 +107,7 @@ class AdminServerTest {
     }
 
     @Test
-    void startsAgainOnTheSamePortInAnotherActorSystem() throws Exception {
+    void releasesItsPortForTheNextStartOfTheNode() throws Exception {
         AdminSettings settings = TestAdminSettings.of(
                 "127.0.0.1", FreePorts.next(), AdminNode.REQUEST_LIMIT, AdminNode.TIMEOUT, AdminNode.STREAM_LIMIT);
         try (AdminNode first = new AdminNode(settings)) {

@@ -1,15 +1,23 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.NodeAddress;
 import dev.banyan.server.daemon.StandaloneNode;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +28,8 @@ final class TopicNode implements AutoCloseable {
     final int port = FreePorts.next();
     final String url = "http://127.0.0.1:" + port;
     final Path config;
+    private final Path tokenFile;
+    private final HttpClient http = HttpClient.newHttpClient();
     private StandaloneNode node;
 
     TopicNode(Path directory, String name, String settings) throws IOException {
@@ -33,6 +43,7 @@ final class TopicNode implements AutoCloseable {
         }
         """.formatted(
                         name, directory.resolve(name), port, directory.resolve("topic-tokens.conf"), settings));
+        tokenFile = directory.resolve(name).resolve(AdminFiles.TOKEN);
         start();
     }
 
@@ -43,6 +54,33 @@ final class TopicNode implements AutoCloseable {
 
     AdminClient client() {
         return new AdminClient(NodeAddress.find(config, List.of()));
+    }
+
+    /** Begins a request with the admin token. */
+    HttpRequest.Builder request(String path) throws IOException {
+        return HttpRequest.newBuilder(URI.create(url + path)).header("Authorization", bearer());
+    }
+
+    private String bearer() throws IOException {
+        return "Bearer " + Files.readString(tokenFile).strip();
+    }
+
+    HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        return http.send(request.timeout(SOON).build(), BodyHandlers.ofString());
+    }
+
+    /** Returns the lines of a successful response as they arrive. */
+    Stream<String> open(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<Stream<String>> response = http.send(request.timeout(SOON).build(), BodyHandlers.ofLines());
+        assertThat(response.statusCode()).isEqualTo(200);
+        return response.body();
+    }
+
+    WebSocket socket(String path, WebSocket.Listener listener) throws IOException {
+        return http.newWebSocketBuilder()
+                .header("Authorization", bearer())
+                .buildAsync(URI.create("ws://127.0.0.1:" + port + path), listener)
+                .join();
     }
 
     /** Runs a command, whose words are separated by spaces, and checks its exit code. */

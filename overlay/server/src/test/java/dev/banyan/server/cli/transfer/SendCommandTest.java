@@ -365,18 +365,6 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void aNodeThatIsSilentForAMomentIsAskedAgain() {
-        admin.answers(SEND, 202, json(begun()))
-                .dropsConnection(LOOK)
-                .dropsConnection(LOOK)
-                .answers(LOOK, 503, "{\"error\":\"the control plane is being rebuilt\"}")
-                .answers(LOOK, 200, json(report(1, 1, 0, FILE_BYTES, true, null, List.of())));
-
-        assertThat(run("send", "README.md")).as(recorded.err()).isEqualTo(ExitCode.OK);
-        assertThat(recorded.out()).contains("1 of 1 verified");
-    }
-
-    @Test
     void sendingIsNeverAskedForTwice() {
         admin.dropsConnection(SEND);
 

@@ -1,0 +1,224 @@
+package dev.banyan.server.admin.routes;
+
+import static dev.banyan.overlay.Patience.SOON;
+import static dev.banyan.server.admin.routes.AdminNode.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.overlay.Await;
+import dev.banyan.overlay.Group;
+import dev.banyan.overlay.MemberResult;
+import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.node.Nodes;
+import dev.banyan.overlay.node.OverlayNode;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The clients of a standalone node do not notice that its cluster downs it. */
+@Tag("long")
+class DownedNodeTest {
+    private static final int DOWNINGS = 3;
+    private static final int FILE_BYTES = 64_000_000;
+
+    /** At this limit, the transfer outlasts every wait of the test. */
+    private static final SendOptions SLOWLY = SendOptions.defaults().withLimit(2_400_000);
+
+    private static final List<String> POLLED_BY_CONSOLE = List.of(
+            "/console/session", "/v1/status", "/v1/tree", "/v1/members", "/v1/transfers", "/v1/topics", "/v1/state");
+
+    @TempDir
+    Path directory;
+
+    private final List<String> published = new ArrayList<>();
+
+    @Test
+    void aRelayIsDownedThreeTimesDuringATransferATopicAndAnOpenConsole() throws Exception {
+        Files.writeString(directory.resolve("topic-tokens.conf"), "");
+        byte[] content = new byte[FILE_BYTES];
+        new Random(1).nextBytes(content);
+        Path file = Files.write(directory.resolve("payload.bin"), content);
+        try (OverlayNode root = (OverlayNode) Overlay.start(Nodes.settings("root")
+                        .with("banyan.tree.root-preference", 100)
+                        .with("banyan.tree.fan-out", 1)
+                        .with("banyan.pekko.cluster.failure-detector.heartbeat-interval", "500 ms")
+                        .with("banyan.pekko.cluster.failure-detector.acceptable-heartbeat-pause", "2 s"));
+                TopicNode relay = standalone("relay", root);
+                TopicNode leaf = standalone("leaf", root)) {
+            Group group = Nodes.joined("root", root.join(root.settings().mainGroup()));
+            ConsoleSession console = ConsoleSession.logIn(relay);
+            Iterator<JsonNode> stateChanges = events(relay, console.request("/v1/state/load/changes"));
+            Iterator<JsonNode> inbound = subscribe(relay, "inbound");
+            Iterator<JsonNode> outbound = subscribe(leaf, "outbound");
+            Publisher<byte[]> publisher =
+                    group.topic("inbound", TopicCodec.bytes()).publisher();
+            Await.result(publisher.awaitSubscribers(1, SOON), SOON);
+            RecordingListener reports = new RecordingListener();
+            WebSocket socket = relay.socket("/v1/topics/outbound/publish?minMembers=1", reports);
+            Transfer transfer = group.send(file, SLOWLY);
+            Runnable traffic = () -> {
+                String message = "message " + published.size();
+                published.add(message);
+                var _ = publisher.publish(message.getBytes(UTF_8));
+                socket.sendBinary(ByteBuffer.wrap(message.getBytes(UTF_8)), true)
+                        .join();
+            };
+
+            for (int downing = 1; downing <= DOWNINGS; downing++) {
+                long before = verifiedBytes(leaf);
+                during(
+                        traffic,
+                        console,
+                        () -> verifiedBytes(leaf) > before
+                                && addressIfUp(root, "relay").isPresent());
+                Cluster.get(root.clusterSystem())
+                        .manager()
+                        .tell(new Down(addressIfUp(root, "relay").orElseThrow()));
+                int expected = downing;
+                during(traffic, console, () -> console.journalCount("CONTROL_RESTORED") == expected);
+            }
+            traffic.run();
+
+            assertThat(console.journalCount("CONTROL_LOST")).isEqualTo(DOWNINGS);
+            assertThat(next(inbound, published.size())).isEqualTo(published);
+            assertThat(next(outbound, published.size())).isEqualTo(published);
+            socket.sendText("{\"end\":true}", true).join();
+            assertThat(reports.all()).last().isEqualTo("{\"published\":" + published.size() + "}");
+            leaf.send(leaf.request("/v1/state/load").POST(BodyPublishers.ofString("{\"value\":\"0.4\"}")));
+            assertThat(stateChanges.next().path("value").asText()).isEqualTo("0.4");
+
+            assertThat(verifiedBytes(relay)).isLessThan(FILE_BYTES);
+            transfer.limit(0);
+            assertThat(Await.result(transfer.completion(), SOON).members())
+                    .extracting(MemberResult::outcome)
+                    .containsExactly(MemberResult.Outcome.VERIFIED, MemberResult.Outcome.VERIFIED);
+            for (TopicNode recipient : List.of(relay, leaf)) {
+                assertThat(recipient.client().transfers().list())
+                        .singleElement()
+                        .satisfies(report -> {
+                            assertThat(report.bytesReceived()).isEqualTo(FILE_BYTES);
+                            assertThat(report.duplicateBytes()).isZero();
+                        });
+            }
+        }
+    }
+
+    private TopicNode standalone(String name, OverlayNode seed) throws IOException {
+        return new TopicNode(directory, name, """
+                seed-nodes = ["%s"]
+                bulk.receive-directory = "%s"
+                tree.fan-out = 1
+                pekko.cluster.failure-detector { heartbeat-interval = 500 ms, acceptable-heartbeat-pause = 2 s }
+                """.formatted(seed.controlAddress(), directory.resolve(name + "-files")));
+    }
+
+    /** Publishes messages and polls as the console does, until the condition holds. A failed request fails the test. */
+    private static void during(Runnable traffic, ConsoleSession console, Callable<Boolean> condition) {
+        await().pollInSameThread().pollInterval(Duration.ofMillis(100)).until(() -> {
+            traffic.run();
+            for (String path : POLLED_BY_CONSOLE) {
+                console.get(path);
+            }
+            return condition.call();
+        });
+    }
+
+    private static Optional<Address> addressIfUp(OverlayNode observer, String name) {
+        return Await.result(observer.cluster(), SOON).members().stream()
+                .filter(member -> member.name().equals(name) && member.status().equals("Up"))
+                .map(member -> AddressFromURIString.parse("pekko://banyan@" + member.address()))
+                .findFirst();
+    }
+
+    private static long verifiedBytes(TopicNode node) {
+        return node.client().transfers().list().stream()
+                .mapToLong(report -> report.verifiedBytes())
+                .sum();
+    }
+
+    /** Returns the Server-Sent Events that follow the notice that the subscription is ready. */
+    private static Iterator<JsonNode> subscribe(TopicNode node, String topic) throws IOException, InterruptedException {
+        Iterator<JsonNode> events =
+                events(node, node.request("/v1/topics/" + topic + "/messages").header("Accept", "text/event-stream"));
+        assertThat(events.next().path("type").asText()).isEqualTo("ready");
+        return events;
+    }
+
+    private static Iterator<JsonNode> events(TopicNode node, HttpRequest.Builder request)
+            throws IOException, InterruptedException {
+        return node.open(request)
+                .filter(line -> line.contains("{"))
+                .map(line -> json(line.substring(line.indexOf('{'))))
+                .iterator();
+    }
+
+    /** Returns the value of each message, and the whole JSON of any other event. */
+    private static List<String> next(Iterator<JsonNode> events, int count) {
+        return Stream.generate(events::next)
+                .limit(count)
+                .map(event -> event.path("value").asText(event.toString()))
+                .toList();
+    }
+
+    private record ConsoleSession(TopicNode node, String cookie, String key) {
+        static ConsoleSession logIn(TopicNode node) throws IOException, InterruptedException {
+            String path = json(node.send(node.request("/v1/console").POST(BodyPublishers.ofString("{}")))
+                            .body())
+                    .path("path")
+                    .asText();
+            HttpResponse<String> login = node.send(HttpRequest.newBuilder(URI.create(node.url + "/console/session"))
+                    .POST(BodyPublishers.ofString("{\"code\":\"" + path.substring(path.indexOf('#') + 1) + "\"}")));
+            return new ConsoleSession(
+                    node,
+                    login.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0],
+                    json(login.body()).path("key").asText());
+        }
+
+        HttpRequest.Builder request(String path) {
+            return HttpRequest.newBuilder(URI.create(node.url + path))
+                    .header("Cookie", cookie)
+                    .header("Banyan-Console", key);
+        }
+
+        JsonNode get(String path) throws IOException, InterruptedException {
+            HttpResponse<String> response = node.send(request(path));
+            assertThat(response.statusCode())
+                    .as("%s: %s", path, response.body())
+                    .isEqualTo(200);
+            return json(response.body());
+        }
+
+        long journalCount(String kind) throws IOException, InterruptedException {
+            return get("/v1/journal?limit=1000").findValuesAsText("kind").stream()
+                    .filter(kind::equals)
+                    .count();
+        }
+    }
+}
