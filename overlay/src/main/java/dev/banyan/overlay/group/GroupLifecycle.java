@@ -127,8 +127,8 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     void treeChanged(TreeEvent event) {
         switch (event) {
             case TreeEvent.ParentChanged _ -> placed.complete(Done.getInstance());
-            case TreeEvent.RootChanged changed when changed.root().equals(session().host().self()) ->
-                placed.complete(Done.getInstance());
+            case TreeEvent.RootChanged changed
+            when changed.root().equals(session().host().self()) -> placed.complete(Done.getInstance());
             case TreeEvent.Left _ -> left = true;
             default -> {}
         }

@@ -89,7 +89,8 @@ public final class GroupSession<F extends GroupFeatures> implements GroupContext
     private boolean left;
     private boolean closed;
 
-    GroupSession(StreamingActor<F> actor, GroupLifecycle<F> membership, GroupLifecycle.Wiring<F> wiring, GroupHost host) {
+    GroupSession(
+            StreamingActor<F> actor, GroupLifecycle<F> membership, GroupLifecycle.Wiring<F> wiring, GroupHost host) {
         this.actor = actor;
         this.membership = membership;
         this.wiring = wiring;
@@ -382,7 +383,8 @@ public final class GroupSession<F extends GroupFeatures> implements GroupContext
             failed = true;
             TreeEvent.Left end = new TreeEvent.Left();
             // Other members must stop counting this incarnation before the transfers close, which can wait for a disk.
-            closeQuietly(leaving ? () -> treeChanged(end) : () -> wiring.control().treeChanged(end));
+            closeQuietly(
+                    leaving ? () -> treeChanged(end) : () -> wiring.control().treeChanged(end));
             closeQuietly(wiring.listener()::failed);
             closeQuietly(() -> live.close(INTERRUPTED, true));
             closeQuietly(() -> ports.abortAll(PEER_FAILURE_REASON));

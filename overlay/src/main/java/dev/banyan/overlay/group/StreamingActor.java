@@ -150,7 +150,11 @@ final class StreamingActor<F extends GroupFeatures> extends LoopActor<GroupMessa
     }
 
     private void endSession(Throwable cause) {
-        LOG.error("internal error in group {} on {}", wiring.name(), session.host().self(), cause);
+        LOG.error(
+                "internal error in group {} on {}",
+                wiring.name(),
+                session.host().self(),
+                cause);
         rejoinCause = "internal error: " + cause;
         session.endAfterError();
     }

@@ -50,7 +50,8 @@ final class TreePorts implements Router.Tree {
         this.group = group;
         this.transfers = group.features().transfers();
         this.frames = new TreeFrames(group.name(), frameBytesMax);
-        this.router = new Router(group.host().self(), frameBytesMax, this, group.features().packets());
+        this.router = new Router(
+                group.host().self(), frameBytesMax, this, group.features().packets());
     }
 
     GroupSession<?> group() {

@@ -1,5 +1,9 @@
 package dev.banyan.overlay.node;
 
+import static dev.banyan.overlay.Patience.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Group;
@@ -27,10 +31,6 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static dev.banyan.overlay.Patience.SOON;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 
 /** A fault of the program ends a group at one node: the node joins it again by itself. */
 @Tag("long")

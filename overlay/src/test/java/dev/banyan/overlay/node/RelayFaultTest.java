@@ -1,8 +1,8 @@
 package dev.banyan.overlay.node;
 
 import static dev.banyan.overlay.Patience.SOON;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Group;
@@ -111,7 +111,9 @@ class RelayFaultTest {
                 var _ = probe.publish(new byte[1]);
                 probeSent.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join();
             });
-            await("the restart").until(() -> !party.events(relay, OverlayEvent.GroupRebuilt.class).isEmpty());
+            await("the restart")
+                    .until(() -> !party.events(relay, OverlayEvent.GroupRebuilt.class)
+                            .isEmpty());
             party.awaitTreeOf(3);
             subscriber.awaitProgress();
 

@@ -368,10 +368,12 @@ public final class LiveShell implements LiveStreams {
     private void scheduleRunCore() {
         if (!runScheduled) {
             runScheduled = true;
-            LinkLoops.atEndOfTurn(wiring.loop(), () -> tryExecute(() -> {
-                runScheduled = false;
-                runCore();
-            }));
+            LinkLoops.atEndOfTurn(
+                    wiring.loop(),
+                    () -> tryExecute(() -> {
+                        runScheduled = false;
+                        runCore();
+                    }));
         }
     }
 
@@ -449,12 +451,13 @@ public final class LiveShell implements LiveStreams {
         if (!flushScheduled) {
             flushScheduled = true;
             // Bypass the mailbox, which the actor would otherwise keep busy without letting the loop poll its sockets.
-            wiring.loop().execute(() -> tryExecute(() -> {
-                flushScheduled = false;
-                if (flushFullLinks()) {
-                    runCore();
-                }
-            }));
+            wiring.loop()
+                    .execute(() -> tryExecute(() -> {
+                        flushScheduled = false;
+                        if (flushFullLinks()) {
+                            runCore();
+                        }
+                    }));
         }
     }
 }

@@ -224,8 +224,7 @@ public abstract class LoopActor<M> {
         attempt(() -> onStart(context));
         return Behaviors.receive((_, message) -> attempt(() -> onMessage(cast(message))), (_, signal) -> {
             if (signal instanceof Terminated child) {
-                fail(new IllegalStateException(
-                        "actor " + child.getRef().path().name() + " stopped; see the log"));
+                fail(new IllegalStateException("actor " + child.getRef().path().name() + " stopped; see the log"));
             }
             return Behaviors.same();
         });

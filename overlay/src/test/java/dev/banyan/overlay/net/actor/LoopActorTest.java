@@ -29,9 +29,6 @@ import org.junit.jupiter.api.Test;
 class LoopActorTest {
     private static final Duration DELAY = Duration.ofSeconds(1);
     private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
-    private static final Runnable THROW = () -> {
-        throw new IllegalStateException("boom");
-    };
 
     private final EventLoop loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     private final NodeActors actors = new NodeActors(ActorSystem.create(
@@ -84,6 +81,10 @@ class LoopActorTest {
         }
     }
 
+    private static void boom() {
+        throw new IllegalStateException("boom");
+    }
+
     @AfterEach
     void stopEverything() {
         terminateSystem();
@@ -122,7 +123,7 @@ class LoopActorTest {
     }
 
     private void failAndRestart(Subject actor, Duration delay) throws InterruptedException {
-        actor.tell(THROW);
+        actor.tell(LoopActorTest::boom);
         expect("failure: boom");
         pass(delay.minusMillis(10));
         actor.tell(new Buffer());
@@ -191,7 +192,7 @@ class LoopActorTest {
         Subject actor = started();
         failAndRestart(actor, DELAY);
         failAndRestart(actor, DELAY.multipliedBy(2));
-        actor.tell(THROW);
+        actor.tell(LoopActorTest::boom);
         expect("failure: boom", "limit: boom");
     }
 
@@ -209,7 +210,7 @@ class LoopActorTest {
         new Subject() {
             @Override
             protected void onStart(ActorContext<?> started) {
-                THROW.run();
+                boom();
             }
         }.spawn(actors, "subject");
         expect("failure: boom");
@@ -224,7 +225,7 @@ class LoopActorTest {
         Subject actor = started();
         loop.execute(() -> {
             actor.tell(new Buffer());
-            actor.runSupervised(THROW);
+            actor.runSupervised(LoopActorTest::boom);
         });
         expect("failure: boom", "released");
         pass(DELAY);
@@ -249,7 +250,7 @@ class LoopActorTest {
     @Test
     void stopsDuringTheBackoff() throws InterruptedException {
         Subject actor = started();
-        actor.tell(THROW);
+        actor.tell(LoopActorTest::boom);
         expect("failure: boom");
         actor.stop();
         expect("stop");
