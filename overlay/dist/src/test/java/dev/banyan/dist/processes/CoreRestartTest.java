@@ -50,7 +50,7 @@ class CoreRestartTest {
     /** A pull that takes longer counts as failed. */
     private static final Duration PULL_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final String SPLIT = "rebuilding its control plane";
+    private static final String SPLIT = "rejoining the cluster";
 
     @TempDir
     Path directory;
