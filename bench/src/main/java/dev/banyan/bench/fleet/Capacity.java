@@ -30,8 +30,8 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     private static final int JVM_DESCRIPTORS = 300;
     /** File descriptors per node: its tree, bulk and mail links during a transfer, and its files. */
     private static final int NODE_DESCRIPTORS = 60;
-    /** The sockets that Pekko's remoting (Artery) needs on a core node for each other core node. */
-    private static final int CORE_PEER_DESCRIPTORS = 4;
+    /** The sockets that a core node needs for each other core node: four of Pekko's remoting, and a mail link. */
+    private static final int CORE_PEER_DESCRIPTORS = 5;
     /** File descriptors per child JVM in the benchmark's own process: the child's pipes, and a connection to it. */
     private static final int CHILD_DESCRIPTORS = 4;
 

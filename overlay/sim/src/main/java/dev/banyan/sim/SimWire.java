@@ -34,14 +34,11 @@ sealed interface SimWire {
 
     /** A tree protocol's message, sent as a datagram. A restarted node discards mail addressed to its old ID. */
     record Mail(NodeId from, NodeId to, TreeMessage message) implements SimWire {
-        /**
-         * The overhead of Pekko Artery: a length of 4 bytes and a header of 28. This assumes that Artery has compressed
-         * the strings in the header, such as the recipient's path, to numbers.
-         */
-        static final int ARTERY_BYTES = 4 + 28;
+        /** The approximate overhead of a message on a mail link: the frame header, the group and TLS. */
+        static final int OVERHEAD_BYTES = 32;
 
         int bytes() {
-            return ARTERY_BYTES + WireBytes.RECORD + from.wireBytes() + to.wireBytes() + message.wireBytes();
+            return OVERHEAD_BYTES + WireBytes.RECORD + from.wireBytes() + to.wireBytes() + message.wireBytes();
         }
     }
 

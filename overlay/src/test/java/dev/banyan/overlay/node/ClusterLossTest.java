@@ -6,13 +6,16 @@ import static org.awaitility.Awaitility.await;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.MemberInfo;
+import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.node.member.CoreFault;
 import dev.banyan.overlay.node.member.GroupMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -166,6 +169,28 @@ class ClusterLossTest {
                     .allSatisfy(name -> assertThat(party.at(name).members())
                             .extracting(MemberInfo::name)
                             .isEqualTo(names)));
+        }
+    }
+
+    @Test
+    void aListedNodeFindsItsParentWhileNoMessageOfTheClusterArrives() {
+        try (Nodes nodes = new Nodes(directory)
+                .startAll(List.of("a", "b"), s -> s.with("banyan.pekko.remote.artery.advanced.test-mode", true))) {
+            Nodes.Party party = nodes.party("g");
+            OverlayNode a = nodes.node("a");
+            OverlayNode b = nodes.node("b");
+            await("the cluster lists a at b")
+                    .until(() ->
+                            b.member("g").lifecycle().session().knownMembers().size() == 2);
+            dropMessages(a, b);
+            dropMessages(b, a);
+
+            // The next session has no parent and no failover plan, so it depends on control messages.
+            CoreFault.in(party.at("b"), "as a test wants it");
+
+            await().until(() ->
+                    !party.events("b", OverlayEvent.GroupRebuilt.class).isEmpty());
+            await().until(() -> party.tree("b").parent().equals(Optional.of("a")));
         }
     }
 

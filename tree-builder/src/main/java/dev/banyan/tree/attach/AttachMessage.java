@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The messages by which members find a parent and maintain the tree. The messages from {@link ProbeRequest} to
- * {@link Abdicated}, in the order of this file, travel on the control channel between any two members.
+ * {@link Abdicated}, in the order of this file, travel by mail between any two members.
  * {@link RootHeartbeat} and all later messages travel on the tree link between a parent and its child. As an exception,
  * an {@link AttachRequest} may be sent in the handshake of a new link, and is then accepted on that link.
  */

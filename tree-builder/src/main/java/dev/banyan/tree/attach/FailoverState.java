@@ -61,7 +61,7 @@ final class FailoverState {
 
     /**
      * Returns the link address of {@code target} if it is this node's assigned target, so that the attach request can
-     * travel in the link handshake. Any other peer is first asked on the control channel.
+     * travel in the link handshake. Any other peer is first asked by mail.
      */
     Optional<String> addressOf(NodeId target) {
         return parentPlan.stream()

@@ -110,7 +110,7 @@ final class InputDispatcher {
 
     /**
      * Accepts an attach request from a link handshake if a slot is free now. Otherwise refuses the link; the peer then
-     * repeats the request on the control channel to learn the reason.
+     * repeats the request by mail to learn the reason.
      */
     private void answerHandshakeRequest(NodeId peer, TreeMessage handshakeRequest) {
         Optional<Children.Reservation> granted = handshakeRequest instanceof AttachMessage.AttachRequest request

@@ -446,7 +446,7 @@ final class ParentSearch {
 
     /**
      * Handles a closed link. If the peer refused an attach request in the link handshake, this node repeats the request
-     * on the control channel, where the response states the reason.
+     * by mail, where the response states the reason.
      */
     void onLinkClosed(NodeId peer) {
         Goal currentGoal = goal;
@@ -648,7 +648,7 @@ final class ParentSearch {
      * Sends an attach request.
      *
      * @param dataAddress the peer's link address, to send the request in the link handshake and save a round trip;
-     *     empty to use the control channel
+     *     empty to send it by mail
      */
     private void request(
             Goal currentGoal, ParentChoice.Choice choice, PlaceReason reason, Optional<String> dataAddress) {

@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 
-/** A message of the Narada protocol. All of them travel on the control channel. */
+/** A message of the Narada protocol. All of them travel by mail. */
 public sealed interface MeshMessage extends TreeMessage {
     /** The route cost that indicates that no route to a member is known. */
     int NO_ROUTE = -1;

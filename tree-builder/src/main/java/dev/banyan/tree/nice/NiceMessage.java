@@ -6,7 +6,7 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
-/** A message of the NICE protocol. All of them travel on the control channel. */
+/** A message of the NICE protocol. All of them travel by mail. */
 public sealed interface NiceMessage extends TreeMessage {
     /** The value of {@link Query#layer} that asks for the topmost cluster. */
     int TOP = -1;

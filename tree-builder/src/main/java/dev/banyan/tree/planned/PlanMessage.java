@@ -8,7 +8,7 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
-/** A message of the {@link Planned} tree builder. All such messages travel on the control channel. */
+/** A message of the {@link Planned} tree builder. All such messages travel by mail. */
 public sealed interface PlanMessage extends TreeMessage {
     /** The most alternative parents that a receiver accepts in a message. The planner sends fewer. */
     int ALTERNATIVES_MAX = 32;

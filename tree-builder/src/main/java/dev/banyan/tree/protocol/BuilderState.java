@@ -31,7 +31,7 @@ public abstract class BuilderState {
         this.random = random;
     }
 
-    /** Sends a message on the control channel, unless it is addressed to this member. */
+    /** Sends a message by mail, unless it is addressed to this member. */
     public final void send(NodeId to, TreeMessage message) {
         if (!to.equals(self)) {
             effects.add(new Effect.Send(to, message));

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** An action that a {@link TreeProtocol} requests from its host. */
 public sealed interface Effect {
-    /** Sends a message over the control channel. Delivery is at most once, and in order for each pair of nodes. */
+    /** Sends a message by mail. Delivery is at most once, and in order for each pair of nodes. */
     record Send(NodeId to, TreeMessage message) implements Effect {}
 
     /**
@@ -28,7 +28,7 @@ public sealed interface Effect {
      * @param dataAddress the {@code host:port} at which the peer accepts links
      * @param reservation the number that the peer issued when it reserved a slot for this node; 0 if {@code request} is
      *     present
-     * @param request a slot request to send in the link handshake, which saves a round trip on the control channel
+     * @param request a slot request to send in the link handshake, which saves a round trip
      */
     record OpenLink(NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request) implements Effect {
         /** Dials a peer that has already granted a slot. */

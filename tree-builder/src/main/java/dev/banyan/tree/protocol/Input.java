@@ -15,7 +15,7 @@ public sealed interface Input {
         }
     }
 
-    /** A message arrived, over the control channel or over the link to a tree neighbour. */
+    /** A message arrived, by mail or over the link to a tree neighbour. */
     record Received(NodeId from, TreeMessage message) implements Input {}
 
     /** The time requested by {@link TreeProtocol#nextWakeNanos} has been reached. A tick may also arrive early. */

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param name unique among the running nodes of the cluster; not blank
  * @param incarnation increases with every start of a node of this name; not negative
- * @param address the destination of control messages: {@code host:port} of a core node's control channel, or the form
+ * @param address where the node is reached: {@code host:port} of a core node's control channel, or the form
  *     that {@link #edge} or {@link #outbound} creates
  */
 public record NodeId(String name, long incarnation, String address) implements Comparable<NodeId> {

@@ -9,8 +9,8 @@
  *       effects in order, and makes no decisions.
  *   <dt>Tree builder <dd>A protocol that finds nearby members and offers them as candidate parents: {@code nice},
  *       {@code narada} or {@code planned}. The state machine in {@code attach} chooses the parent.
- *   <dt>Link, control channel <dd>A link is the connection between a parent and a child; to dial is to open one. The
- *       control channel carries messages between any two members.
+ *   <dt>Link, mail <dd>A link is the connection between a parent and a child; to dial is to open one. Mail
+ *       is a control message between any two members.
  *   <dt>Slot, fan-out <dd>A slot is a parent's capacity for one child, and the fan-out is its number of slots for
  *       children that can relay (ordinary slots). A member without a free slot is full.
  *   <dt>Contacts, rendezvous <dd>The contacts are the members that the membership service lists, oldest first. The

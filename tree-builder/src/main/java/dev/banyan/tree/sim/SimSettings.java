@@ -24,7 +24,7 @@ public record SimSettings(
         LinkBuffers linkBuffers) {
     /** A healthy network. */
     public static final SimSettings DEFAULTS = new SimSettings(
-            // Datagrams model the messages of Pekko Artery, which runs over TCP and loses none on a healthy network.
+            // Datagrams model the messages of mail links, which run over TCP and lose none on a healthy network.
             0,
             0,
             // The minimum retransmission timeout of Linux TCP.

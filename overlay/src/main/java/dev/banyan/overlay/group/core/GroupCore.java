@@ -357,7 +357,7 @@ public final class GroupCore {
         finishInput();
     }
 
-    /** Processes a tree message from the control channel. {@code received} also passes those from tree links here. */
+    /** Processes a tree message that came by mail. {@code received} also passes those from tree links here. */
     public void mailReceived(long now, NodeId from, TreeMessage message) {
         beginInput(now);
         if (message instanceof AttachMessage.Abdicated || message instanceof AttachMessage.Leaving) {

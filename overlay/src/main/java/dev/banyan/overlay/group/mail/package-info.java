@@ -1,5 +1,5 @@
 /**
- * Control messages between nodes of which at least one is an edge node: the I/O code that runs the pool of mail links and the seed protocol.
+ * Control messages between nodes: the I/O code that runs the pool of mail links and the seed protocol.
  *
  * <p>A mail link is a connection that carries such messages. This package sends the tree messages of this node's
  * groups, and delivers incoming ones and the seeds' introductions (lists of members to contact). It must not contain

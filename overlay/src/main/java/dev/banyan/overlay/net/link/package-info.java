@@ -12,8 +12,7 @@
  *       or with a REFUSED that may list redirects: other nodes to try. A graceful close ends with a BYE.
  *   <dt>Tree link <dd>The link between a parent and a child in a group's tree. It carries live streams.
  *   <dt>Bulk link <dd>A link that carries the chunks of one file transfer. Only bulk links are rate-limited.
- *   <dt>Mail link <dd>A link that carries control messages to and from an edge node, which is not a member of the Pekko
- *       cluster and has no actor remoting.
+ *   <dt>Mail link <dd>A link that carries control messages between any two nodes.
  *   <dt>Data frame, control frame <dd>A data frame carries a chunk or bytes of a live stream. A control frame carries a
  *       protocol message.
  *   <dt>Dial-back <dd>A mail link that only tests whether a joining node is reachable or behind NAT.

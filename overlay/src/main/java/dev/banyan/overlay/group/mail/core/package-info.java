@@ -1,5 +1,5 @@
 /**
- * The pool of mail links, which carry the control messages of edge nodes, as a pure state machine: {@link
+ * The pool of mail links, which carry the control messages, as a pure state machine: {@link
  * dev.banyan.overlay.group.mail.core.MailPool}.
  *
  * <p>Its inputs are messages to send and link events. Its effects dial, write to and close links. It must not use

@@ -20,10 +20,10 @@ public sealed interface MembershipEffect {
     /** Marks this node as down, so that nobody waits for it; {@link MembershipCore#selfRemoved} normally follows. */
     record DownSelf() implements MembershipEffect {}
 
-    /** An effect that concerns the whole node, and so is executed outside the ActorSystem. */
+    /** An effect that concerns the whole node, and so is executed outside the membership actor. */
     sealed interface NodeEffect extends MembershipEffect {}
 
-    /** Replaces the ActorSystem while links and transfers go on, then calls {@link MembershipCore#started}. */
+    /** Replaces the ActorSystem while the groups continue, then calls {@link MembershipCore#started}. */
     record Rebuild(String cause) implements NodeEffect {}
 
     /** Stops the node, and reports the reason to the code that started it. */

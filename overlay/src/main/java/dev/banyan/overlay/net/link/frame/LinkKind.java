@@ -47,7 +47,7 @@ public sealed interface LinkKind {
     record Repair() implements LinkKind {}
 
     /**
-     * A mail link, which carries the control messages of an edge node in both directions and for all groups. It has no pings. Its
+     * A mail link, which carries control messages in both directions and for all groups. It has no pings. Its
      * handshake verifies the names of the nodes, but not their incarnations, because a node's incarnation can differ
      * between groups. Dial-backs and the short links of {@code RecordVisits} are also of this kind, with their own
      * group names.
