@@ -3,6 +3,7 @@ package dev.banyan.overlay.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import dev.banyan.overlay.net.link.frame.LinkKind;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -72,16 +73,15 @@ final class LaterVersion implements AutoCloseable {
         byte[] hello = new byte[in.readInt()];
         in.readFully(hello);
         // A type, four magic bytes, a map.
-        String dialler = cbor.readTree(Arrays.copyOfRange(hello, 5, hello.length))
-                .path("from")
-                .path("name")
-                .textValue();
+        JsonNode fields = cbor.readTree(Arrays.copyOfRange(hello, 5, hello.length));
+        String dialler = fields.path("from").path("name").textValue();
+        boolean isMail = fields.path("group").textValue().equals(LinkKind.Mail.NO_GROUP);
         write(far.getOutputStream(), hello);
-        start(() -> pump(new DataInputStream(far.getInputStream()), near, owner, dialler));
-        pump(in, far, dialler, owner);
+        start(() -> pump(new DataInputStream(far.getInputStream()), near, owner, dialler, isMail));
+        pump(in, far, dialler, owner, isMail);
     }
 
-    private void pump(DataInputStream in, Socket to, String from, String receiver) throws IOException {
+    private void pump(DataInputStream in, Socket to, String from, String receiver, boolean isMail) throws IOException {
         try (to) {
             OutputStream out = to.getOutputStream();
             boolean told = false;
@@ -96,7 +96,9 @@ final class LaterVersion implements AutoCloseable {
                             new String(
                                     frame, 1 + Long.BYTES, frame.length - 1 - Long.BYTES, StandardCharsets.US_ASCII)));
                 }
-                if (later.contains(from) && type >= TREE) {
+                if (isMail) {
+                    frame = later.contains(from) && type == TREE ? longerMail(frame) : frame;
+                } else if (later.contains(from) && type >= TREE) {
                     if (!told) {
                         told = true;
                         tellNews(out, type, from);
@@ -132,6 +134,18 @@ final class LaterVersion implements AutoCloseable {
         return ByteBuffer.allocate(1 + Long.BYTES + bytes.length)
                 .put((byte) type)
                 .putLong(text.hashCode())
+                .put(bytes)
+                .array();
+    }
+
+    /** The message follows the type, the group's name and two incarnations. */
+    private byte[] longerMail(byte[] frame) throws IOException {
+        int start = 2 + frame[1] + 2 * Long.BYTES;
+        JsonNode message = cbor.readTree(Arrays.copyOfRange(frame, start, frame.length));
+        ((ArrayNode) message.get(1)).add("later");
+        byte[] bytes = cbor.writeValueAsBytes(message);
+        return ByteBuffer.allocate(start + bytes.length)
+                .put(frame, 0, start)
                 .put(bytes)
                 .array();
     }
