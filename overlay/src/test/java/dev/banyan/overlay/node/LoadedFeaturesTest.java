@@ -69,7 +69,7 @@ class LoadedFeaturesTest {
 
         assertThat(directory.resolve("received/file")).hasSameBinaryContentAs(file);
         assertThat(features(INITIALIZED))
-                .contains("engine.bulk.TransferRunner")
+                .contains("engine.bulk.TransferActor")
                 .filteredOn(name -> name.matches("(files.fetch|files.patch|engine.bulk.patch|deploy|topic.store)\\..*"))
                 // They record whether a patch was offered, and how fast the link is.
                 .containsOnly("files.patch.Patches", "files.patch.PatchPolicy");

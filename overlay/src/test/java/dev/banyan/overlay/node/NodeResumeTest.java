@@ -158,7 +158,7 @@ class NodeResumeTest {
                         .anyMatch(transfer -> transfer.resumedBytes() > FILE_BYTES / 20));
     }
 
-    private static OverlaySettings inAChain(OverlaySettings settings) {
+    static OverlaySettings inAChain(OverlaySettings settings) {
         return settings.with("banyan.tree.fan-out", 1).with("banyan.bulk.compare-patience", "1 minute");
     }
 }

@@ -38,7 +38,7 @@ final class AdoptedFilesSource extends InPlaceSource {
 
     AdoptedFilesSource(TransferParts parts, LocalRecovery recovery) {
         super(parts, recovery);
-        this.renewalAlarm = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::renewHoldBack);
+        this.renewalAlarm = parts.run().actor.newAlarm(this::renewHoldBack);
     }
 
     @Override
@@ -50,7 +50,7 @@ final class AdoptedFilesSource extends InPlaceSource {
         }
         stage = Stage.AWAITING_MANIFEST;
         renewHoldBack();
-        directoryCopy.manifestKnown().thenRun(() -> parts.driver().execute(() -> adopt(copy, directoryCopy)));
+        directoryCopy.manifestKnown().thenRun(() -> parts.run().later(() -> adopt(copy, directoryCopy)));
         return true;
     }
 
@@ -58,7 +58,7 @@ final class AdoptedFilesSource extends InPlaceSource {
     private void renewHoldBack() {
         if (!isCancelled() && (stage == Stage.AWAITING_MANIFEST || stage == Stage.WORKING)) {
             holdBackChunksAfterManifest();
-            renewalAlarm.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_INTERVAL_NANOS);
+            renewalAlarm.fireBy(parts.nowNanos() + RENEWAL_INTERVAL_NANOS);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.banyan.overlay.engine.bulk;
 
 import dev.banyan.overlay.engine.bulk.disk.CpuDemand;
 import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.net.actor.Releasable;
 import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkEnd;
 import dev.banyan.overlay.net.link.LinkListener;
@@ -12,12 +13,12 @@ import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -26,15 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's end of one bulk link, a connection that carries a transfer's chunks. The {@link LinkListener} callbacks run on the link's
- * event loop, and the accessors on the transfer's loop. Each received frame is passed to {@code TransferCore} in a separate task, so that
- * a frame never interrupts the execution of an effect.
+ * event loop, and turn the link's events into messages to the {@link TransferActor}. The other methods run in that actor.
  */
 final class BulkLinkPort implements LinkListener {
-    /** For a peer in another site: that site, and the rate limiter that all cross-site links of this node share. */
-    record CrossSitePeer(Site site, Pacer limit) {}
-
-    /** The approximate memory of a queued control frame, which counts towards {@link BulkLinkPorts#inboxLimitBytes}. */
-    private static final int CONTROL_COST_BYTES = 256;
+    /** The approximate memory of a queued control frame, which counts towards {@link TransferActor#inboxLimitBytes}. */
+    static final int CONTROL_COST_BYTES = 256;
 
     /**
      * The minimum chunk size for spreading links over all event loops. At this size, encrypting a chunk costs far more than a hand-off
@@ -45,10 +42,7 @@ final class BulkLinkPort implements LinkListener {
     /** The minimum number of loops for spreading links. With fewer, no CPU is idle, so hand-offs only cost time. */
     private static final int SPREAD_LOOPS_MIN = 3;
 
-    private static final ByteBuf NO_PAYLOAD = Unpooled.EMPTY_BUFFER;
-
-    private final BulkLinkPorts ports;
-    private final CoreDriver driver;
+    private final TransferActor actor;
     private final EventLoop loop;
     private final boolean runsOnTransferLoop;
     private final NodeId peer;
@@ -56,11 +50,11 @@ final class BulkLinkPort implements LinkListener {
     private final Deque<ChunkSender.QueuedChunk> outbox = new ArrayDeque<>();
     private final ChunkSender.CurrentSend currentSend = new ChunkSender.CurrentSend();
     private final ChunkFragments fragments;
-    private final Optional<CrossSitePeer> crossSitePeer;
+    private final Optional<Site> remoteSite;
     private final CompressionHandshake compression;
     private final List<Pacer> pacers;
     private boolean acceptsFragments;
-    /** The bytes of received frames that the transfer's loop has yet to process. */
+    /** The bytes of received frames that wait in the actor's mailbox. */
     private final AtomicLong inboxBytes = new AtomicLong();
 
     /** The load of the link's event loop; null if the link runs on the transfer's loop. */
@@ -69,28 +63,22 @@ final class BulkLinkPort implements LinkListener {
     private int number = -1;
     private @Nullable Link link;
 
-    BulkLinkPort(
-            BulkLinkPorts ports,
-            TransferParts parts,
-            NodeId peer,
-            LinkRole role,
-            Optional<CrossSitePeer> crossSitePeer) {
-        TransferRunner.Wiring wiring = parts.wiring();
-        this.crossSitePeer = crossSitePeer;
-        this.ports = ports;
-        this.driver = parts.driver();
+    BulkLinkPort(TransferActor actor, NodeId peer, LinkRole role, Optional<Site> remoteSite) {
+        TransferActor.Wiring wiring = actor.wiring;
+        this.remoteSite = remoteSite;
+        this.actor = actor;
         EventLoopGroup loops = wiring.loop().parent();
-        boolean spreadsOverLoops = driver.header().chunkBytes() >= SPREAD_CHUNK_BYTES_MIN
+        boolean spreadsOverLoops = actor.header().chunkBytes() >= SPREAD_CHUNK_BYTES_MIN
                 && StreamSupport.stream(loops.spliterator(), false).count() >= SPREAD_LOOPS_MIN;
         this.loop = spreadsOverLoops ? loops.next() : wiring.loop();
         this.runsOnTransferLoop = loop.equals(wiring.loop());
         this.peer = peer;
         this.role = role;
-        this.fragments = new ChunkFragments(wiring.allocator(), driver.header().chunkBytes());
-        this.compression = new CompressionHandshake(wiring.settings().patch(), parts.disk());
+        this.fragments = new ChunkFragments(wiring.allocator(), actor.header().chunkBytes());
+        this.compression = new CompressionHandshake(wiring.settings().patch(), actor.disk);
         Stream<Pacer> limits =
-                parts.file().isAtSource() ? Stream.of(wiring.limit(), wiring.sourceLimit()) : Stream.of(wiring.limit());
-        this.pacers = Stream.concat(limits, crossSitePeer.map(CrossSitePeer::limit).stream())
+                actor.file.isAtSource() ? Stream.of(wiring.limit(), wiring.sourceLimit()) : Stream.of(wiring.limit());
+        this.pacers = Stream.concat(limits, remoteSite.map(_ -> wiring.crossSiteLimit()).stream())
                 .toList();
     }
 
@@ -110,13 +98,13 @@ final class BulkLinkPort implements LinkListener {
 
     @Override
     public int weight() {
-        return driver.header().bandwidthWeight();
+        return actor.header().bandwidthWeight();
     }
 
     @Override
     public void opened(Link openedLink) {
         loopLoad = runsOnTransferLoop ? null : new LoopLoad(System.nanoTime(), CpuDemand.ofCurrentThread()::nanos);
-        driver.execute(() -> ports.opened(this, openedLink));
+        actor.tell(new TransferEvent.LinkOpened(this, openedLink));
     }
 
     /** Whether the link runs on a different event loop from the transfer, and that loop is CPU-bound. */
@@ -146,14 +134,14 @@ final class BulkLinkPort implements LinkListener {
             return;
         }
         ByteBuf payload = frame.payload();
-        switch (ports.codec().decode(frame)) {
+        switch (actor.codec.decode(frame)) {
             case DecodedFrame.Chunk chunk -> onChunk(fromLink, chunk, payload);
-            case DecodedFrame.Control control -> postControl(fromLink, payload, () -> onControl(control));
+            case DecodedFrame.Signal signal -> {
+                payload.release();
+                post(fromLink, CONTROL_COST_BYTES, new TransferEvent.ControlReceived(this, signal));
+            }
             case DecodedFrame.Page page ->
-                postToTransferLoop(fromLink, page.bytes(), payload, () -> ports.receivedPage(this, page, payload));
-            case DecodedFrame.CompressionQuery _ ->
-                postControl(fromLink, payload, () -> compression.answerQueryOnce(fromLink));
-            case DecodedFrame.CompressionReply reply -> postControl(fromLink, payload, () -> onCompressionReply(reply));
+                post(fromLink, page.bytes(), new TransferEvent.PageReceived(this, page, payload));
             case DecodedFrame.Malformed malformed -> {
                 payload.release();
                 failAsMalformed(fromLink, malformed.reason());
@@ -166,67 +154,61 @@ final class BulkLinkPort implements LinkListener {
             payload.release();
             failAsMalformed(fromLink, "chunk " + chunk.index() + " is compressed without agreement");
         } else {
-            postToTransferLoop(fromLink, chunk.bytes(), payload, () -> ports.receivedChunk(this, chunk, payload));
+            post(fromLink, chunk.bytes(), new TransferEvent.ChunkReceived(this, chunk, payload));
         }
     }
 
-    private void onControl(DecodedFrame.Control control) {
+    /** Sends a frame to the actor, unless the link has used up its share of the mailbox. */
+    private void post(Link fromLink, int costBytes, TransferEvent frame) {
+        long queuedBytes = inboxBytes.get() + costBytes;
+        if (queuedBytes <= actor.inboxLimitBytes) {
+            inboxBytes.addAndGet(costBytes);
+            actor.tell(frame);
+            return;
+        }
+        if (frame instanceof Releasable releasable) {
+            releasable.release();
+        }
+        failAsMalformed(fromLink, queuedBytes + " unprocessed bytes exceed the credit of the link");
+    }
+
+    /** Records that the actor has taken a frame of this cost from its mailbox. */
+    void frameTaken(int costBytes) {
+        inboxBytes.addAndGet(-costBytes);
+    }
+
+    /** Records the capabilities that a control frame reveals. */
+    void recordCapabilities(DecodedFrame.Control control) {
         compression.recordPeerSupport(control.compression());
         // Fragments have no flag of their own: a peer that supports pulls also accepts them.
         acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
-        ports.receivedControl(this, control.frame());
-    }
-
-    private void onCompressionReply(DecodedFrame.CompressionReply reply) {
-        compression.recordPeerSupport(reply.support());
-        ports.drained(this);
-    }
-
-    /** Releases the payload of a decoded control frame, and handles the frame on the transfer's loop. */
-    private void postControl(Link fromLink, ByteBuf payload, Runnable task) {
-        payload.release();
-        postToTransferLoop(fromLink, CONTROL_COST_BYTES, NO_PAYLOAD, task);
-    }
-
-    private void postToTransferLoop(Link fromLink, int costBytes, ByteBuf payload, Runnable task) {
-        long queuedBytes = inboxBytes.get() + costBytes;
-        if (queuedBytes > ports.inboxLimitBytes()) {
-            payload.release();
-            failAsMalformed(fromLink, queuedBytes + " unprocessed bytes exceed the credit of the link");
-            return;
-        }
-        inboxBytes.addAndGet(costBytes);
-        driver.execute(() -> {
-            inboxBytes.addAndGet(-costBytes);
-            task.run();
-        });
     }
 
     private void failAsMalformed(Link fromLink, String reason) {
-        driver.execute(ports::countMalformed);
+        actor.meter.countMalformedFrame();
         fromLink.closeWithError(
-                LinkReason.MALFORMED_FRAME, "bulk link of " + driver.header().id() + ": " + reason);
+                LinkReason.MALFORMED_FRAME, "bulk link of " + actor.header().id() + ": " + reason);
     }
 
     @Override
     public void drained(Link fromLink) {
-        driver.executeInThisTurn(() -> ports.drained(this));
+        actor.tell(new TransferEvent.LinkDrained(this));
     }
 
     @Override
     public void suspected(Link fromLink) {
-        driver.execute(() -> ports.suspected(this, true));
+        actor.tell(new TransferEvent.LinkSuspected(this, true));
     }
 
     @Override
     public void recovered(Link fromLink) {
-        driver.execute(() -> ports.suspected(this, false));
+        actor.tell(new TransferEvent.LinkSuspected(this, false));
     }
 
     @Override
     public void closed(LinkEnd end) {
         fragments.close();
-        driver.execute(() -> ports.closed(this, end));
+        actor.tell(new TransferEvent.LinkClosed(this, end));
     }
 
     NodeId peer() {
@@ -234,11 +216,11 @@ final class BulkLinkPort implements LinkListener {
     }
 
     boolean isCrossSite() {
-        return crossSitePeer.isPresent();
+        return remoteSite.isPresent();
     }
 
     Optional<Site> remoteSite() {
-        return crossSitePeer.map(CrossSitePeer::site);
+        return remoteSite;
     }
 
     CompressionHandshake compression() {
@@ -264,9 +246,9 @@ final class BulkLinkPort implements LinkListener {
         return number;
     }
 
-    @Nullable
+    /** Returns the link. Call only after it has opened. */
     Link link() {
-        return link;
+        return Objects.requireNonNull(link);
     }
 
     void markOpened(int newNumber, Link openedLink) {

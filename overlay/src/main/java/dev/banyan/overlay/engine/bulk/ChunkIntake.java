@@ -3,12 +3,8 @@ package dev.banyan.overlay.engine.bulk;
 import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Holds received chunks and digest pages until {@link TransferCore} decides whether to use them. This class then
@@ -16,33 +12,18 @@ import java.util.function.LongSupplier;
  * it is written, so that relaying does not wait for the disk. Used on the transfer's event loop only.
  */
 final class ChunkIntake {
-    private final TransferHeader header;
-    private final DiskQueue disk;
+    private final TransferParts parts;
     private final ChunkWrites writes;
-    private final BooleanSupplier expectsMoreChunks;
-    private final ChunkMemory memory;
-    private final Pages pages;
-    private final TransferMeter meter;
-    private final LongSupplier nanoClock;
-    private final Consumer<TransferCore.Call> coreInputs;
     private final boolean verifiesOnEventLoop;
-    private final ByteBufAllocator allocator;
     private final Map<Long, Payload> payloadsByHandle = new HashMap<>();
     private long lastHandle;
 
     private record Payload(ByteBuf frame, boolean compressed) {}
 
-    ChunkIntake(TransferParts parts, ChunkWrites writes, BooleanSupplier expectsMoreChunks) {
-        this.header = parts.driver().header();
-        this.disk = parts.disk();
+    ChunkIntake(TransferParts parts, ChunkWrites writes) {
+        TransferHeader header = parts.run().header();
+        this.parts = parts;
         this.writes = writes;
-        this.expectsMoreChunks = expectsMoreChunks;
-        this.memory = parts.memory();
-        this.pages = parts.pages();
-        this.meter = parts.meter();
-        this.nanoClock = parts.wiring().nanoClock();
-        this.allocator = parts.wiring().allocator();
-        this.coreInputs = parts.driver()::handleInBatch;
         this.verifiesOnEventLoop =
                 parts.wiring().settings().verifiesOnEventLoop(header.fileBytes(), header.chunkBytes());
     }
@@ -63,7 +44,7 @@ final class ChunkIntake {
     void keepPage(int page, long handle) {
         ByteBuf frame = take(handle).frame();
         try {
-            pages.hold(page, frame);
+            parts.pages().hold(page, frame);
         } finally {
             frame.release();
         }
@@ -77,10 +58,11 @@ final class ChunkIntake {
     void verify(int index, long handle, boolean store) {
         Payload payload = take(handle);
         ByteBuf wireFrame = payload.frame();
-        ByteBuf frame =
-                payload.compressed() ? ChunkCompression.allocatePlain(wireFrame, allocator) : wireFrame.retain();
-        memory.hold(index, frame);
-        Pages.ChunkVerifier digestCheck = pages.verifierOf(index);
+        ByteBuf frame = payload.compressed()
+                ? ChunkCompression.allocatePlain(wireFrame, parts.wiring().allocator())
+                : wireFrame.retain();
+        parts.memory().hold(index, frame);
+        Pages.ChunkVerifier digestCheck = parts.pages().verifierOf(index);
         Pages.ChunkVerifier check = payload.compressed()
                 ? plain -> ChunkCompression.decompress(wireFrame, plain) && digestCheck.matches(plain)
                 : digestCheck;
@@ -91,7 +73,7 @@ final class ChunkIntake {
         try {
             boolean isValid = check.matches(frame);
             if (isValid && store) {
-                writes.add(index, frame.retain(), !expectsMoreChunks.getAsBoolean());
+                writes.add(index, frame.retain(), !parts.run().core.lacksChunks());
             }
             onVerificationResult(index, payload, frame, isValid);
         } finally {
@@ -100,43 +82,46 @@ final class ChunkIntake {
     }
 
     private void verifyOnPool(int index, Payload payload, ByteBuf frame, Pages.ChunkVerifier check, boolean store) {
-        disk.run(
-                () -> check.matches(frame),
-                isValid -> {
-                    try {
-                        if (isValid && store) {
-                            writes.add(index, frame.retain(), true);
-                        }
-                        onVerificationResult(index, payload, frame, isValid);
-                    } finally {
-                        frame.release();
-                        payload.frame().release();
-                    }
-                },
-                e -> {
-                    frame.release();
-                    payload.frame().release();
-                    // This is an internal error, not a fault of the peer or the disk. The exception fails the transfer,
-                    // so that this member still reports an outcome for the transfer.
-                    throw new IllegalStateException("chunk " + index + " could not be verified", e);
-                });
+        parts.disk()
+                .run(
+                        () -> check.matches(frame),
+                        isValid -> {
+                            try {
+                                if (isValid && store) {
+                                    writes.add(index, frame.retain(), true);
+                                }
+                                onVerificationResult(index, payload, frame, isValid);
+                            } finally {
+                                frame.release();
+                                payload.frame().release();
+                            }
+                        },
+                        e -> {
+                            frame.release();
+                            payload.frame().release();
+                            // This is an internal error, not a fault of the peer or the disk. The exception restarts
+                            // the actor.
+                            throw new IllegalStateException("chunk " + index + " could not be verified", e);
+                        });
     }
 
     private void onVerificationResult(int index, Payload payload, ByteBuf frame, boolean isValid) {
         if (isValid) {
-            memory.cache.put(index, frame);
+            parts.memory().cache.put(index, frame);
             if (payload.compressed()) {
-                memory.cache.putCompressed(index, payload.frame());
-                meter.savings()
+                parts.memory().cache.putCompressed(index, payload.frame());
+                parts.meter()
+                        .savings()
                         .countCompressionSaving(
                                 frame.readableBytes() - payload.frame().readableBytes());
             }
-            meter.countVerifiedFromNetwork(
-                    nanoClock.getAsLong(), TransferFile.content(frame).readableBytes());
-            coreInputs.accept((core, now) -> core.chunkVerified(now, index));
+            parts.meter()
+                    .countVerifiedFromNetwork(
+                            parts.nowNanos(), TransferFile.content(frame).readableBytes());
+            parts.run().inputInBatch((core, now) -> core.chunkVerified(now, index));
         } else {
-            memory.release(index);
-            coreInputs.accept((core, now) -> core.chunkRejected(now, index));
+            parts.memory().release(index);
+            parts.run().inputInBatch((core, now) -> core.chunkRejected(now, index));
         }
     }
 
@@ -149,7 +134,8 @@ final class ChunkIntake {
     private Payload take(long handle) {
         Payload payload = payloadsByHandle.remove(handle);
         if (payload == null) {
-            throw new IllegalStateException("payload " + handle + " of " + header.id() + " is not in memory");
+            throw new IllegalStateException(
+                    "payload " + handle + " of " + parts.run().header().id() + " is not in memory");
         }
         return payload;
     }

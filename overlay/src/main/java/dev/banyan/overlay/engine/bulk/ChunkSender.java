@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,24 +23,14 @@ final class ChunkSender {
      */
     private static final long SLOW_CHUNK_NANOS = 200_000_000;
 
-    private final TransferRunner.Wiring wiring;
+    private final TransferParts parts;
     private final CompressionPolicy compressionPolicy;
-    private final TransferFile file;
-    private final DiskQueue disk;
-    private final ChunkMemory memory;
-    private final TransferMeter meter;
-    private final Consumer<TransferCore.Call> coreInputs;
     private final Map<Integer, List<QueuedChunk>> awaitingRead = new HashMap<>();
     private final Map<Integer, List<QueuedChunk>> awaitingCompression = new HashMap<>();
 
     ChunkSender(TransferParts parts) {
-        this.wiring = parts.wiring();
-        this.compressionPolicy = new CompressionPolicy(wiring.settings().patch());
-        this.file = parts.file();
-        this.disk = parts.disk();
-        this.memory = parts.memory();
-        this.meter = parts.meter();
-        this.coreInputs = parts.driver()::handleInBatch;
+        this.parts = parts;
+        this.compressionPolicy = new CompressionPolicy(parts.wiring().settings().patch());
     }
 
     /** The state of the chunk that a link is currently sending. Reused for all chunks of the link. */
@@ -88,7 +77,7 @@ final class ChunkSender {
     void send(BulkLinkPort port, int index) {
         QueuedChunk outgoing = new QueuedChunk(port, index);
         port.outbox().add(outgoing);
-        ByteBuf frame = memory.find(index);
+        ByteBuf frame = parts.memory().find(index);
         if (frame != null) {
             outgoing.frame = frame.retain();
             sendWhileWritable(port);
@@ -99,9 +88,6 @@ final class ChunkSender {
 
     void sendWhileWritable(BulkLinkPort port) {
         Link link = port.link();
-        if (link == null) {
-            return;
-        }
         if (port.compression().isPossible()) {
             port.outbox().forEach(this::considerCompression);
         }
@@ -115,7 +101,7 @@ final class ChunkSender {
             next = port.outbox().peek();
         }
         compressionPolicy.setLinkFull(
-                wiring.nanoClock().getAsLong(),
+                parts.nowNanos(),
                 port.number(),
                 (next != null || port.currentSend().completionReport != null) && !link.writable());
     }
@@ -138,8 +124,8 @@ final class ChunkSender {
         TransferCore.Call completionReport = current.completionReport;
         if (completionReport != null && current.unsent == null && link.writable()) {
             current.completionReport = null;
-            current.mayFragment = wiring.nanoClock().getAsLong() - current.beganNanos > SLOW_CHUNK_NANOS;
-            coreInputs.accept(completionReport);
+            current.mayFragment = parts.nowNanos() - current.beganNanos > SLOW_CHUNK_NANOS;
+            parts.run().inputInBatch(completionReport);
         }
         return current.completionReport == null && link.writable();
     }
@@ -153,9 +139,9 @@ final class ChunkSender {
         CurrentSend current = port.currentSend();
         current.frameType = compressed == null ? BulkCodec.CHUNK : BulkCodec.COMPRESSED_CHUNK;
         current.unsent = frame.retainedSlice();
-        current.beganNanos = wiring.nanoClock().getAsLong();
-        meter.countSent(port, plain.readableBytes() - BulkCodec.INDEX_BYTES, wireBytes);
-        compressionPolicy.setLinkFull(wiring.nanoClock().getAsLong(), port.number(), false);
+        current.beganNanos = parts.nowNanos();
+        parts.meter().countSent(port, plain.readableBytes() - BulkCodec.INDEX_BYTES, wireBytes);
+        compressionPolicy.setLinkFull(parts.nowNanos(), port.number(), false);
         compressionPolicy.recordSent(wireBytes);
         chunk.drop();
         current.completionReport = (core, now) -> compressed == null
@@ -172,7 +158,7 @@ final class ChunkSender {
         if (plain == null || outgoing.compressionDecided) {
             return;
         }
-        ByteBuf cached = memory.cache.getCompressed(outgoing.index);
+        ByteBuf cached = parts.memory().cache.getCompressed(outgoing.index);
         if (cached != null) {
             outgoing.compressionDecided = true;
             outgoing.compressed = cached.retain();
@@ -193,10 +179,12 @@ final class ChunkSender {
             outgoing.awaitsCompression = true;
             awaitingCompression.put(index, new ArrayList<>(List.of(outgoing)));
             ByteBuf shared = plain.retainedSlice();
-            disk.run(
-                    () -> ChunkCompression.compress(shared, wiring.allocator()),
-                    result -> compressDone(index, shared, result),
-                    _ -> compressDone(index, shared, Optional.empty()));
+            parts.disk()
+                    .run(
+                            () -> ChunkCompression.compress(
+                                    shared, parts.wiring().allocator()),
+                            result -> compressDone(index, shared, result),
+                            _ -> compressDone(index, shared, Optional.empty()));
         }
     }
 
@@ -205,7 +193,7 @@ final class ChunkSender {
         plain.release();
         List<QueuedChunk> waiting = takeWaiting(awaitingCompression, index);
         result.ifPresent(frame -> {
-            memory.cache.putCompressed(index, frame);
+            parts.memory().cache.putCompressed(index, frame);
             waiting.forEach(outgoing -> outgoing.compressed = frame.retain());
             frame.release();
         });
@@ -223,7 +211,7 @@ final class ChunkSender {
             current.unsent = null;
         }
         current.completionReport = null;
-        compressionPolicy.setLinkFull(wiring.nanoClock().getAsLong(), port.number(), false);
+        compressionPolicy.setLinkFull(parts.nowNanos(), port.number(), false);
     }
 
     private void read(QueuedChunk outgoing) {
@@ -234,12 +222,16 @@ final class ChunkSender {
             return;
         }
         awaitingRead.put(index, new ArrayList<>(List.of(outgoing)));
-        disk.run(() -> file.read(index), frame -> readDone(index, frame), e -> readFailed(index, e.getMessage()));
+        parts.disk()
+                .run(
+                        () -> parts.file().read(index),
+                        frame -> readDone(index, frame),
+                        e -> readFailed(index, e.getMessage()));
     }
 
     private void readDone(int index, ByteBuf frame) {
         try {
-            memory.cache.put(index, frame);
+            parts.memory().cache.put(index, frame);
             List<QueuedChunk> waiting = takeWaiting(awaitingRead, index);
             waiting.forEach(outgoing -> outgoing.frame = frame.retain());
             waiting.forEach(outgoing -> sendWhileWritable(outgoing.port));
@@ -252,7 +244,7 @@ final class ChunkSender {
         for (QueuedChunk outgoing : takeWaiting(awaitingRead, index)) {
             outgoing.port.outbox().remove(outgoing);
             int linkNumber = outgoing.port.number();
-            coreInputs.accept((core, now) -> core.sendFailed(now, linkNumber, index, String.valueOf(reason)));
+            parts.run().inputInBatch((core, now) -> core.sendFailed(now, linkNumber, index, String.valueOf(reason)));
             sendWhileWritable(outgoing.port);
         }
     }

@@ -5,7 +5,6 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.net.link.pacing.Alarm;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
@@ -75,7 +75,7 @@ final class ChunkWrites {
             IntConsumer onStored,
             Consumer<String> onFailed,
             BatchLimits batchLimits,
-            EventExecutor loop,
+            Function<Runnable, Alarm> newAlarm,
             LongSupplier nanoClock) {
         this.header = header;
         this.file = file;
@@ -86,7 +86,7 @@ final class ChunkWrites {
         this.onFailed = onFailed;
         this.batchLimits = batchLimits;
         this.nanoClock = nanoClock;
-        this.flushAlarm = new Alarm(loop, nanoClock, this::flush);
+        this.flushAlarm = newAlarm.apply(this::flush);
     }
 
     /** Queues a chunk, and takes ownership of its frame. An urgent chunk does not wait for more chunks. */
@@ -200,13 +200,10 @@ final class ChunkWrites {
         }
     }
 
-    /**
-     * Writes the remaining chunks at the end of the transfer, so that they need not be received again after a restart. Then runs the
-     * callback, as {@link #whenWritten} does.
-     */
-    void close(Runnable callback) {
+    /** Writes the remaining chunks at the end of a run, and later ones at once, so that they need not be received again. */
+    void close() {
         closed = true;
-        whenWritten(callback);
+        flush();
     }
 
     /** Marks the file as no longer usable. Written chunks then stay in memory until the core releases them. */

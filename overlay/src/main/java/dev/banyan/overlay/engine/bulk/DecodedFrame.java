@@ -4,13 +4,16 @@ import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
 
 /** The result of decoding, with {@link BulkCodec}, a frame that a peer has sent during a file transfer. */
 sealed interface DecodedFrame {
+    /** A valid frame that holds no reference to the buffer from which it was decoded. */
+    sealed interface Signal extends DecodedFrame {}
+
     /**
-     * A control frame. The record holds no reference to the buffer from which it was decoded.
+     * A control frame.
      *
      * @param compression whether the peer accepts compressed chunks. Only a {@link BulkFrame.HaveMap} states this; for
      *     all other frames it is {@link CompressionSupport#UNKNOWN}
      */
-    record Control(BulkFrame frame, CompressionSupport compression) implements DecodedFrame {
+    record Control(BulkFrame frame, CompressionSupport compression) implements Signal {
         Control(BulkFrame frame) {
             this(frame, CompressionSupport.UNKNOWN);
         }
@@ -26,10 +29,10 @@ sealed interface DecodedFrame {
     record Chunk(int index, int bytes, boolean compressed) implements DecodedFrame {}
 
     /** The peer asks whether this node accepts compressed chunks. */
-    record CompressionQuery() implements DecodedFrame {}
+    record CompressionQuery() implements Signal {}
 
     /** The response to a {@link CompressionQuery}. */
-    record CompressionReply(CompressionSupport support) implements DecodedFrame {}
+    record CompressionReply(CompressionSupport support) implements Signal {}
 
     /** An invalid frame; {@code reason} describes the fault. */
     record Malformed(String reason) implements DecodedFrame {}

@@ -52,7 +52,7 @@ final class DeltaSource implements ChunkSource {
     private long foundBytes;
 
     DeltaSource(TransferParts parts, LocalRecovery recovery) {
-        this.header = parts.driver().header();
+        this.header = parts.run().header();
         this.file = parts.file();
         this.disk = parts.disk();
         this.pages = parts.pages();

@@ -24,17 +24,17 @@ final class DiskQueue {
 
     private final DiskPool pool;
     private final EventExecutor loop;
-    private final Consumer<RuntimeException> onFault;
+    private final Consumer<TransferEvent.DiskTaskEnded> actor;
     private final Deque<Task<?>> waiting = new ArrayDeque<>();
     private int running;
     private boolean isRetryScheduled;
     private Runnable idleCallback = () -> {};
 
-    /** @param onFault called if a task's callback throws, which indicates a bug */
-    DiskQueue(DiskPool pool, EventExecutor loop, Consumer<RuntimeException> onFault) {
+    /** @param actor receives the result of each task, on any thread, and passes it to {@link #complete} */
+    DiskQueue(DiskPool pool, EventExecutor loop, Consumer<TransferEvent.DiskTaskEnded> actor) {
         this.pool = pool;
         this.loop = loop;
-        this.onFault = onFault;
+        this.actor = actor;
     }
 
     /** Blocking work that may fail with a {@link StoreException}. */
@@ -97,7 +97,7 @@ final class DiskQueue {
                 waiting.remove();
                 running++;
                 StoreException stopping = new StoreException(StoreException.Kind.IO, "the node is stopping");
-                postToLoop(() -> complete(() -> task.failed.accept(stopping)));
+                actor.accept(new TransferEvent.DiskTaskEnded(this, () -> task.failed.accept(stopping)));
             } else {
                 retryLater();
                 return;
@@ -131,25 +131,23 @@ final class DiskQueue {
             StoreException failure = new StoreException(StoreException.Kind.IO, "disk task failed: " + e, e);
             result = () -> task.failed.accept(failure);
         }
-        Runnable callback = result;
-        postToLoop(() -> complete(callback));
+        actor.accept(new TransferEvent.DiskTaskEnded(this, result));
     }
 
-    /** Posts a result to the event loop. Drops it if the loop has shut down, as it is then no longer needed. */
-    private void postToLoop(Runnable task) {
+    /** Completes a task on the event loop after the actor has stopped, unless the loop has shut down too. Any thread. */
+    void completeWithoutActor(Runnable result) {
         try {
-            loop.execute(task);
+            loop.execute(() -> complete(result));
         } catch (RejectedExecutionException e) {
             LOG.debug("the event loop has shut down", e);
         }
     }
 
-    private void complete(Runnable result) {
+    /** Runs the callback of a task that has ended. */
+    void complete(Runnable result) {
         running--;
         try {
             result.run();
-        } catch (RuntimeException e) {
-            onFault.accept(e);
         } finally {
             submitWaiting();
             notifyIfIdle();

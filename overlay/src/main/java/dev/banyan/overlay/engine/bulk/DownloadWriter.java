@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -27,29 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods block. Only one thread at a time may call them.
  */
 public final class DownloadWriter {
-    /** Observes the progress of the download, on the writing thread. */
-    interface Listener {
-        /**
-         * Called when a chunk has been written, or has been verified in the partial copy that is being resumed.
-         *
-         * @param digests the chunk's digest, with which recipients verify the chunk. For the last chunk, it is followed
-         *     by the SHA-256 of all chunk digests in order.
-         */
-        void chunkWritten(int index, byte[] digests);
-
-        /** Called when the complete content is durable and has been committed under its final name. */
-        void finished();
-
-        /**
-         * Called when the download has failed; {@code keepsCopy} is whether a later download may resume the partial copy.
-         */
-        void failed(String reason, boolean keepsCopy);
-    }
-
     private final TransferHeader header;
     private final TransferFile file;
     private final ByteBufAllocator allocator;
-    private final Listener listener;
+    private final Consumer<TransferEvent> actor;
     private final @Nullable MessageDigest contentDigest;
     private final MessageDigest chunkDigest = Sha256.create();
     private final CRC32 checksum = new CRC32();
@@ -66,11 +48,15 @@ public final class DownloadWriter {
     private boolean hasDigestMismatch;
 
     DownloadWriter(
-            TransferHeader header, TransferFile file, ByteBufAllocator allocator, ContentSink sink, Listener listener) {
+            TransferHeader header,
+            TransferFile file,
+            ByteBufAllocator allocator,
+            ContentSink sink,
+            Consumer<TransferEvent> actor) {
         this.header = header;
         this.file = file;
         this.allocator = allocator;
-        this.listener = listener;
+        this.actor = actor;
         this.contentDigest = cacheKey().startsWith(Digests.KEY_PREFIX) ? Sha256.create() : null;
         this.sink = sink;
         this.chunkDigests = new byte[header.chunkCount()][];
@@ -186,7 +172,7 @@ public final class DownloadWriter {
         // In a download, each chunk has a digest page of its own.
         byte[] page = digests;
         file.open().recordChunk(index, () -> page);
-        listener.chunkWritten(index, page);
+        actor.accept(new TransferEvent.ChunkProduced(index, page));
     }
 
     private void requireExpectedDigest() throws StoreException {
@@ -212,11 +198,11 @@ public final class DownloadWriter {
         }
         sink.onComplete(verifiedFile, true);
         file.commit(CommitListener.NONE);
-        listener.finished();
+        actor.accept(new TransferEvent.DownloadCommitted());
     }
 
     /** Reports that the download has failed. A later download can resume the partial copy, unless the digest was wrong. */
     public void fail(String reason) {
-        listener.failed(reason, !hasDigestMismatch);
+        actor.accept(new TransferEvent.SourceFailed(reason, !hasDigestMismatch));
     }
 }

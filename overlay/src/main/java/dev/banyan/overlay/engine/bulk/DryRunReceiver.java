@@ -4,10 +4,8 @@ import dev.banyan.overlay.engine.bulk.disk.Destination;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.transfer.Bitmap;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
-import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The recipient of a dry run, which receives and relays all digest pages, but no chunks. It compares the digests with
@@ -15,45 +13,39 @@ import java.util.function.Consumer;
  * transfer's event loop.
  */
 final class DryRunReceiver {
-    private final TransferHeader header;
-    private final Destination destination;
+    private final TransferParts parts;
     private final DiskQueue disk;
-    private final Pages pages;
-    private final Consumer<TransferCore.Call> coreInputs;
-    private final Consumer<MemberState> onResult;
+    private final Destination destination;
     private boolean comparing;
-    private boolean cancelled;
 
-    DryRunReceiver(
-            TransferHeader header,
-            Destination destination,
-            DiskQueue disk,
-            Pages pages,
-            Consumer<TransferCore.Call> coreInputs,
-            Consumer<MemberState> onResult) {
-        this.header = header;
+    DryRunReceiver(TransferParts parts, Destination destination) {
+        this.parts = parts;
+        this.disk = parts.disk();
         this.destination = destination;
-        this.disk = disk;
-        this.pages = pages;
-        this.coreInputs = coreInputs;
-        this.onResult = onResult;
     }
 
     void begin() {
+        TransferRun run = parts.run();
+        TransferHeader header = run.header();
         // Declaring that every chunk may already be on this node keeps the core from requesting any.
-        coreInputs.accept((core, now) -> core.holdBackChunks(now, Bitmap.all(header.chunkCount())));
-        coreInputs.accept((core, now) -> core.requestPagesEarly(now, header.pageCount()));
-        coreInputs.accept(
-                (core, now) -> core.recovered(now, Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
+        run.input((core, now) -> core.holdBackChunks(now, Bitmap.all(header.chunkCount())));
+        run.input((core, now) -> core.requestPagesEarly(now, header.pageCount()));
+        run.input((core, now) -> core.recovered(
+                now,
+                Bitmap.none(header.chunkCount()),
+                Bitmap.of(header.pageCount(), parts.pages().held())));
         pageArrived();
     }
 
     /** Starts the comparison once all digest pages have arrived. */
     void pageArrived() {
-        if (!comparing && pages.areAllHeld()) {
+        if (!comparing && parts.pages().areAllHeld()) {
             comparing = true;
-            Pages held = pages.snapshot();
-            disk.run(() -> DryRunComparison.of(header, destination, held), this::compare, this::reportFailure);
+            Pages held = parts.pages().snapshot();
+            disk.run(
+                    () -> DryRunComparison.of(parts.run().header(), destination, held),
+                    this::compare,
+                    this::reportFailure);
         }
     }
 
@@ -61,7 +53,7 @@ final class DryRunReceiver {
         disk.run(
                 comparison::compareNext,
                 more -> {
-                    if (more && !cancelled) {
+                    if (more && !parts.run().isOver()) {
                         compare(comparison);
                     } else {
                         disk.run(comparison::closeAndCountMissingBytes, this::reportMissingBytes, this::reportFailure);
@@ -74,19 +66,17 @@ final class DryRunReceiver {
     }
 
     private void reportMissingBytes(long missingBytes) {
-        if (!cancelled) {
-            onResult.accept(new MemberState.Verified(Optional.empty(), Optional.of(missingBytes), Optional.empty()));
-        }
+        report(new MemberState.Verified(Optional.empty(), Optional.of(missingBytes), Optional.empty()));
     }
 
     private void reportFailure(StoreException failure) {
-        if (!cancelled) {
-            onResult.accept(new MemberState.Failed(String.valueOf(failure.getMessage())));
-        }
+        report(new MemberState.Failed(String.valueOf(failure.getMessage())));
     }
 
-    /** Stops comparing, and reports no result. */
-    void cancel() {
-        cancelled = true;
+    /** A run that is over may have cut the comparison short, so it has no result. */
+    private void report(MemberState result) {
+        if (!parts.run().isOver()) {
+            parts.run().actor.progress.report(result);
+        }
     }
 }

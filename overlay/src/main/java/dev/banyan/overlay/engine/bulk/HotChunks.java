@@ -85,10 +85,6 @@ final class HotChunks {
         evictDownTo(budget.shareBytes());
     }
 
-    long heldBytes() {
-        return heldBytes;
-    }
-
     /** Releases all chunks. Nothing is cached afterwards. */
     void close() {
         if (!closed) {

@@ -9,7 +9,7 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.IntPredicate;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,29 +19,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalRecovery {
     private final TransferParts parts;
-    private final IntPredicate coreLacks;
+    private final BitSet stored;
     private final PartialCopySource partialCopy;
     /** The local sources of chunks (not the transfer's sender), in the order in which they are tried. */
     private final List<ChunkSource> sources;
 
-    private TransferHeader header;
     private @Nullable IncomingFile copy;
     private int nextSourceIndex;
     private long foundBytes;
     private boolean cancelled;
 
-    LocalRecovery(TransferParts parts, IntPredicate coreLacks) {
+    /**
+     * @param patches empty after a restart, which neither adopts files nor applies a patch: those steps cannot be
+     *     repeated. It must compare an existing file again, because that source copies the matching chunks.
+     */
+    LocalRecovery(TransferParts parts, Optional<PatchSupplier> patches) {
         this.parts = parts;
-        this.coreLacks = coreLacks;
-        this.header = parts.driver().header();
+        this.stored = parts.checkpoint().storedChunks;
         this.partialCopy = new PartialCopySource(parts, this);
-        this.sources = List.of(
-                partialCopy,
-                new ExistingFileSource(parts, this),
-                new AdoptedFilesSource(parts, this),
-                new SameFileSource(parts, this),
-                new PatchSource(parts, this),
-                new DeltaSource(parts, this));
+        ChunkSource existing = new ExistingFileSource(parts, this);
+        ChunkSource sameFile = new SameFileSource(parts, this);
+        ChunkSource delta = new DeltaSource(parts, this);
+        this.sources = patches.map(supplier -> List.of(
+                        partialCopy,
+                        existing,
+                        new AdoptedFilesSource(parts, this),
+                        sameFile,
+                        new PatchSource(parts, this, supplier),
+                        delta))
+                .orElseGet(() -> List.of(partialCopy, existing, sameFile, delta));
     }
 
     /**
@@ -63,8 +69,17 @@ final class LocalRecovery {
 
     private void onInlineContentStored(byte[] page) {
         parts.pages().hold(0, page);
-        parts.meter().addVerified(header.fileBytes(), header.chunkCount());
-        callCore((core, now) -> core.recovered(now, Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
+        if (stored.isEmpty()) {
+            parts.meter().addVerified(header().fileBytes(), header().chunkCount());
+            stored.set(0, header().chunkCount());
+        }
+        reportComplete();
+    }
+
+    /** Reports that the copy has all chunks. Called instead of {@link #begin} if an earlier run has completed it. */
+    void reportComplete() {
+        callCore((core, now) ->
+                core.recovered(now, Bitmap.all(header().chunkCount()), Bitmap.all(header().pageCount())));
     }
 
     private void onOpened(IncomingFile opened) {
@@ -74,12 +89,13 @@ final class LocalRecovery {
             // called holdBack by then.
             tryNextSource();
             partialCopy.reportResumed();
+            // The pages from before a restart do not arrive again.
+            parts.pages().held().stream().forEach(this::pageArrived);
         });
     }
 
-    /** Notifies the sources that piped input has ended, with the length in {@code finalHeader}. */
-    void pipedInputEnded(TransferHeader finalHeader) {
-        header = finalHeader;
+    /** Notifies the sources that piped input has ended. */
+    void pipedInputEnded() {
         sources.forEach(ChunkSource::pipedInputEnded);
     }
 
@@ -122,12 +138,12 @@ final class LocalRecovery {
     }
 
     TransferHeader header() {
-        return header;
+        return parts.run().header();
     }
 
     /** Whether the chunk has been neither received from a peer nor supplied by a source. */
     boolean lacks(int index) {
-        return coreLacks.test(index) && !partialCopy.hasResumed(index);
+        return parts.run().core.lacks(index) && !stored.get(index);
     }
 
     /** The missing chunks from {@code from}, inclusive, to {@code to}, exclusive. */
@@ -143,19 +159,20 @@ final class LocalRecovery {
      * or a chunk, counts as progress.
      */
     void holdBack(BitSet chunks) {
-        Bitmap heldBack = Bitmap.of(header.chunkCount(), chunks);
+        Bitmap heldBack = Bitmap.of(header().chunkCount(), chunks);
         callCore((core, now) -> core.holdBackChunks(now, heldBack));
     }
 
     /** Reports verified chunks that can now be read from disk, except those that a peer has delivered meanwhile. */
     void reportFound(BitSet found) {
         BitSet lacking = new BitSet();
-        found.stream().filter(coreLacks).forEach(lacking::set);
+        found.stream().filter(parts.run().core::lacks).forEach(lacking::set);
         if (!lacking.isEmpty() && !cancelled) {
             long bytes = bytesOf(lacking);
             foundBytes += bytes;
+            stored.or(lacking);
             parts.meter().countRecovered(bytes, lacking.cardinality());
-            Bitmap chunks = Bitmap.of(header.chunkCount(), lacking);
+            Bitmap chunks = Bitmap.of(header().chunkCount(), lacking);
             callCore((core, now) -> core.chunksFound(now, chunks));
         }
     }
@@ -171,7 +188,7 @@ final class LocalRecovery {
     }
 
     long bytesOf(BitSet chunks) {
-        return chunks.stream().mapToLong(header::chunkLength).sum();
+        return chunks.stream().mapToLong(header()::chunkLength).sum();
     }
 
     /** Reports that the copy is unusable, so that this node only relays chunks from memory. */
@@ -182,7 +199,7 @@ final class LocalRecovery {
     /** Makes the given call on the core, unless {@link #cancel} has been called. */
     void callCore(TransferCore.Call call) {
         if (!cancelled) {
-            parts.driver().handleInput(call);
+            parts.run().input(call);
         }
     }
 }

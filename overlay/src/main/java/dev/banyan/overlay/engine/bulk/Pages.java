@@ -10,7 +10,9 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HexFormat;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,9 +115,12 @@ final class Pages {
                 .getLong(at + (chunkIndex - header.firstChunkOfPage(page)) * ChunkSums.BYTES);
     }
 
-    /** An exclusive upper bound on the indexes of the held pages. */
-    int pageIndexLimit() {
-        return Math.min(header.pageCount(), frames.length);
+    BitSet held() {
+        BitSet held = new BitSet();
+        IntStream.range(0, Math.min(header.pageCount(), frames.length))
+                .filter(this::has)
+                .forEach(held::set);
+        return held;
     }
 
     boolean areAllHeld() {

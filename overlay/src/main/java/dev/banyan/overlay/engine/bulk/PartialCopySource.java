@@ -3,6 +3,7 @@ package dev.banyan.overlay.engine.bulk;
 import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
 import dev.banyan.overlay.engine.bulk.disk.PartialCopy;
 import dev.banyan.overlay.engine.bulk.transfer.Bitmap;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -19,17 +20,21 @@ import org.slf4j.LoggerFactory;
 final class PartialCopySource extends InPlaceSource {
     private static final Logger LOG = LoggerFactory.getLogger(PartialCopySource.class);
 
-    /** The chunks that match the digest pages in the state file. */
-    private final BitSet resumedChunks = new BitSet();
+    /** The stored chunks, including those that match the digest pages in the state file. */
+    private final BitSet stored;
+
     /** The action to run when {@link #resume} has finished; null unless it is in progress. */
     private @Nullable Runnable afterResume;
 
     private int chunksCheckedByResume;
+    private int resumedCount;
+    private boolean hasEarlierCopy;
     /** The size of the candidates (chunks that may be valid) that were unchecked at {@link #begin}. */
     private long candidateBytes;
 
     PartialCopySource(TransferParts parts, LocalRecovery recovery) {
         super(parts, recovery);
+        this.stored = parts.checkpoint().storedChunks;
     }
 
     /** Verifies the chunks whose pages are in the state file. Then runs the action, unless this source is cancelled. */
@@ -40,52 +45,45 @@ final class PartialCopySource extends InPlaceSource {
     }
 
     private void addRecordedChunksAndPages(PartialCopy earlier) {
+        hasEarlierCopy = true;
         addCandidates(earlier.claimed());
         earlier.pages().headMap(recovery.header().pageCount()).forEach((page, digests) -> {
-            parts.pages().hold(page, parts.pages().encode(page, digests));
+            if (!parts.pages().has(page)) {
+                parts.pages().hold(page, parts.pages().encode(page, digests));
+            }
             queueCandidatesOf(page);
         });
         recovery.holdBack(uncheckedCandidates());
     }
 
-    boolean hasResumed(int index) {
-        return resumedChunks.get(index);
-    }
-
     boolean hasResumedAny() {
-        return !resumedChunks.isEmpty();
+        return resumedCount > 0;
     }
 
     /**
-     * Tells {@link TransferCore} which chunks {@link #resume} has verified. A stored page that matches none of its chunks may be corrupt,
+     * Tells {@link TransferCore} which chunks {@link #resume} or an earlier run has verified. A stored page that matches none of its chunks may be corrupt,
      * so it is discarded and requested again.
      */
     void reportResumed() {
         TransferHeader header = recovery.header();
         Pages pages = parts.pages();
-        BitSet heldPages = new BitSet();
-        for (int page = 0; page < pages.pageIndexLimit(); page++) {
+        pages.held().stream().filter(_ -> hasEarlierCopy).forEach(page -> {
             int first = header.firstChunkOfPage(page);
-            int firstValid = resumedChunks.nextSetBit(first);
-            if (firstValid >= 0 && firstValid < first + header.chunkCountOfPage(page)) {
-                heldPages.set(page);
-            } else {
+            if (stored.get(first, first + header.chunkCountOfPage(page)).isEmpty()) {
                 pages.remove(page);
             }
-        }
-        long bytes = recovery.bytesOf(resumedChunks);
-        parts.meter().countRecovered(bytes, resumedChunks.cardinality());
+        });
         if (chunksCheckedByResume > 0) {
             LOG.info(
                     "transfer {} resumes with {} of {} bytes of {}; {} stored chunks failed verification",
                     header.id(),
-                    bytes,
+                    recovery.bytesOf(stored),
                     header.fileBytes(),
                     header.fileName(),
-                    chunksCheckedByResume - resumedChunks.cardinality());
+                    chunksCheckedByResume - resumedCount);
         }
-        Bitmap chunks = Bitmap.of(header.chunkCount(), resumedChunks);
-        recovery.callCore((core, now) -> core.recovered(now, chunks, Bitmap.of(header.pageCount(), heldPages)));
+        Bitmap chunks = Bitmap.of(header.chunkCount(), stored);
+        recovery.callCore((core, now) -> core.recovered(now, chunks, Bitmap.of(header.pageCount(), pages.held())));
     }
 
     @Override
@@ -100,7 +98,9 @@ final class PartialCopySource extends InPlaceSource {
             recovery.reportFound(valid);
         } else {
             chunksCheckedByResume += count;
-            resumedChunks.or(valid);
+            resumedCount += valid.cardinality();
+            stored.or(valid);
+            parts.meter().countRecovered(recovery.bytesOf(valid), valid.cardinality());
         }
         if (valid.cardinality() < count) {
             recovery.holdBack(uncheckedCandidates());
@@ -122,7 +122,7 @@ final class PartialCopySource extends InPlaceSource {
     @Override
     public void pipedInputEnded() {
         super.pipedInputEnded();
-        clearBeyondEnd(resumedChunks);
+        clearBeyondEnd(stored);
     }
 
     @Override

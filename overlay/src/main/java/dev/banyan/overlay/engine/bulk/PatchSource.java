@@ -63,19 +63,19 @@ final class PatchSource implements ChunkSource {
     private boolean writing;
     private Runnable afterWrite = () -> {};
 
-    PatchSource(TransferParts parts, LocalRecovery recovery) {
+    PatchSource(TransferParts parts, LocalRecovery recovery, PatchSupplier supplier) {
         this.parts = parts;
         this.recovery = recovery;
-        this.header = parts.driver().header();
-        this.supplier = parts.wiring().listener().patchSupplier();
-        this.renewalAlarm = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::renewHoldBack);
+        this.header = parts.run().header();
+        this.supplier = supplier;
+        this.renewalAlarm = parts.run().actor.newAlarm(this::renewHoldBack);
     }
 
     @Override
     public boolean begin(IncomingFile copy) {
         if (stage == Stage.IDLE && IntStream.range(0, header.chunkCount()).anyMatch(recovery::lacks)) {
             Optional<String> noPatchReason = supplier.request(new PatchListener());
-            startNanos = parts.wiring().nanoClock().getAsLong();
+            startNanos = parts.nowNanos();
             noPatchReason.ifPresent(parts.meter().savings()::recordNotPatched);
             stage = noPatchReason.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
             renewHoldBack();
@@ -91,7 +91,7 @@ final class PatchSource implements ChunkSource {
     private void renewHoldBack() {
         if (stage == Stage.AWAITING_PATCH || stage == Stage.RESTORING) {
             recovery.callCore((core, now) -> core.holdBackChunks(now, chunksToHoldBack(now)));
-            renewalAlarm.fireBy(parts.wiring().nanoClock().getAsLong() + RENEWAL_INTERVAL_NANOS);
+            renewalAlarm.fireBy(parts.nowNanos() + RENEWAL_INTERVAL_NANOS);
         }
     }
 
@@ -167,7 +167,7 @@ final class PatchSource implements ChunkSource {
 
     /** Runs a task on the event loop, but only if the stage is still {@code required} by then. Any thread. */
     private void runIfInStage(Stage required, Runnable task) {
-        parts.driver().execute(() -> {
+        parts.run().later(() -> {
             if (stage == required) {
                 task.run();
             }

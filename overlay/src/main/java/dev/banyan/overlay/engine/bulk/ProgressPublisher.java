@@ -5,20 +5,16 @@ import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.net.link.pacing.Alarm;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the statistics of one transfer to its listener, and the readable bytes of its content to its
- * {@link ContentSink}. Used on the transfer's event loop, except where noted.
+ * {@link ContentSink}. It outlives the runs, so that a restart repeats no result. Used on the transfer's event loop, except where noted.
  */
 final class ProgressPublisher {
-    private final TransferRunner.Wiring wiring;
+    private final TransferActor actor;
+    private final TransferActor.Wiring wiring;
     private final TransferMeter meter;
-    private final TransferCore core;
-    private final BulkLinkPorts links;
-    private final HotChunks chunkCache;
-    private final LongSupplier knownBytes;
     private final VerifiedFile verifiedFile;
     private final Alarm snapshotAlarm;
     /** Whether clients read the content while it arrives from other members. */
@@ -29,21 +25,24 @@ final class ProgressPublisher {
     private @Nullable MemberState unreportedState;
     private volatile TransferSnapshot lastSnapshot;
 
-    ProgressPublisher(TransferParts parts, TransferCore core, BulkLinkPorts links, LongSupplier knownBytes) {
-        this.wiring = parts.wiring();
-        this.meter = parts.meter();
-        this.core = core;
-        this.links = links;
-        this.chunkCache = parts.memory().cache;
-        this.knownBytes = knownBytes;
-        this.verifiedFile = parts.file().verifyingView(parts.pages()::digestOf);
-        this.snapshotAlarm = new Alarm(wiring.loop(), wiring.nanoClock(), this::trimCacheAndPublish);
-        this.feedsSink = !parts.file().isAtSource() && !wiring.listener().sink().equals(ContentSink.NONE);
+    /** The final state that the listener has received; null until then. */
+    private @Nullable MemberState result;
+
+    private boolean isDigestPublished;
+
+    ProgressPublisher(TransferActor actor) {
+        this.actor = actor;
+        this.wiring = actor.wiring;
+        this.meter = actor.meter;
+        this.verifiedFile = actor.file.verifyingView(actor.pages::digestOf);
+        this.snapshotAlarm = actor.newAlarm(this::trimCacheAndPublish);
+        this.feedsSink = !actor.file.isAtSource() && !wiring.listener().sink().equals(ContentSink.NONE);
         this.lastSnapshot = snapshot();
     }
 
     /** Notifies the sink if the stored prefix of the content has grown. */
     void publishReadable() {
+        TransferCore core = actor.run().core;
         if (feedsSink && core.storedPrefixBytes() > readableBytes) {
             readableBytes = core.storedPrefixBytes();
             wiring.listener().sink().onReadable(verifiedFile, readableBytes);
@@ -80,16 +79,39 @@ final class ProgressPublisher {
             // Listeners read the final statistics when they see the final state.
             publishSnapshot();
         }
-        wiring.listener().stateChanged(state);
+        report(state);
+    }
+
+    /** Passes a state to the listener, unless the result is final. Only a source can still fail after a success. */
+    void report(MemberState state) {
+        if (result == null
+                || (actor.file.isAtSource()
+                        && result instanceof MemberState.Verified
+                        && state instanceof MemberState.Failed)) {
+            wiring.listener().stateChanged(state);
+            result = state.isFinal() ? state : null;
+        }
+    }
+
+    /** Calls {@link TransferListener#contentDigestKnown}, unless an earlier run has done so. */
+    void publishDigest(byte[] digest) {
+        if (!isDigestPublished) {
+            wiring.listener().contentDigestKnown(actor.header(), digest);
+            isDigestPublished = true;
+        }
+    }
+
+    boolean isDigestPublished() {
+        return isDigestPublished;
     }
 
     private void trimCacheAndPublish() {
-        chunkCache.trim();
+        actor.run().memory.cache.trim();
         publishSnapshot();
         MemberState state = unreportedState;
         unreportedState = null;
         if (state != null) {
-            wiring.listener().stateChanged(state);
+            report(state);
         }
     }
 
@@ -102,24 +124,18 @@ final class ProgressPublisher {
     TransferSnapshot snapshotWithCurrentCounts() {
         TransferSnapshot last = lastSnapshot;
         return meter.snapshot(
-                wiring.nanoClock().getAsLong(),
-                last.state(),
-                last.fileBytes(),
-                last.growing(),
-                last.stats(),
-                last.links(),
-                last.hotBytes());
+                wiring.nanoClock().getAsLong(), last.fileBytes(), last.growing(), last.stats(), last.links());
     }
 
     TransferSnapshot snapshot() {
+        TransferRun run = actor.run();
+        TransferCore core = run.core;
         return meter.snapshot(
                 wiring.nanoClock().getAsLong(),
-                core.memberState(),
-                knownBytes.getAsLong(),
+                actor.file.pipedBytes().orElseGet(core::knownBytes),
                 core.isLengthUnknown(),
                 core.stats(),
-                links.count(),
-                chunkCache.heldBytes());
+                run.links.all().size());
     }
 
     void cancelScheduledSnapshot() {

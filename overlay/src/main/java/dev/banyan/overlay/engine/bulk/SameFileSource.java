@@ -34,7 +34,7 @@ final class SameFileSource implements ChunkSource {
     SameFileSource(TransferParts parts, LocalRecovery recovery) {
         this.parts = parts;
         this.recovery = recovery;
-        this.header = parts.driver().header();
+        this.header = parts.run().header();
     }
 
     @Override

@@ -3,80 +3,66 @@ package dev.banyan.overlay.engine.bulk;
 import dev.banyan.overlay.engine.bulk.disk.CpuDemand;
 import dev.banyan.overlay.engine.bulk.disk.Fingerprints;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.frame.Frame;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the effects of a {@link TransferCore}. Used on the transfer's event loop only. */
 final class TransferEffectRunner {
-    private final TransferRunner runner;
-    private final TransferRunner.Wiring wiring;
-    private final CoreDriver driver;
+    private static final int NO_PAGE = -1;
+
+    private final TransferRun run;
+    private final TransferActor.Wiring wiring;
     private final BulkLinkPorts links;
     private final TransferFile file;
     private final DiskQueue disk;
     private final Pages pages;
-    private final ChunkMemory memory;
     private final ChunkIntake intake;
-    private final ChunkWrites writes;
-    private final LocalRecovery recovery;
-    private final ChunkSender sender;
-    private final GrowingContent growingContent;
-    private final ProgressPublisher progress;
+    private final Checkpoint checkpoint;
     private @Nullable LoopLoad loopLoad;
 
-    TransferEffectRunner(
-            TransferRunner runner,
-            TransferParts parts,
-            BulkLinkPorts links,
-            ChunkIntake intake,
-            ChunkWrites writes,
-            LocalRecovery recovery,
-            ChunkSender sender,
-            GrowingContent growingContent,
-            ProgressPublisher progress) {
-        this.runner = runner;
-        this.wiring = parts.wiring();
-        this.driver = parts.driver();
-        this.links = links;
-        this.file = parts.file();
-        this.disk = parts.disk();
-        this.pages = parts.pages();
-        this.memory = parts.memory();
-        this.intake = intake;
-        this.writes = writes;
-        this.recovery = recovery;
-        this.sender = sender;
-        this.growingContent = growingContent;
-        this.progress = progress;
+    /** The page of piped input or of a download that the core waits for. */
+    private int awaitedPage = NO_PAGE;
+
+    TransferEffectRunner(TransferRun run) {
+        this.run = run;
+        this.wiring = run.actor.wiring;
+        this.links = run.links;
+        this.file = run.actor.file;
+        this.disk = run.actor.disk;
+        this.pages = run.actor.pages;
+        this.intake = run.intake;
+        this.checkpoint = run.actor.checkpoint;
     }
 
     void execute(TransferEffect effect) {
         // Cases are tested in order, so the most frequent come first.
         switch (effect) {
-            case TransferEffect.SendChunk send -> sendChunk(send);
+            case TransferEffect.SendChunk(var link, var index) ->
+                links.ifOpen(link, port -> run.sender.send(port, index));
             case TransferEffect.Verify verify -> intake.verify(verify.index(), verify.handle(), verify.store());
-            case TransferEffect.SendFrame send -> sendFrame(send);
-            case TransferEffect.Forget forget -> memory.release(forget.index());
-            case TransferEffect.Progressed progressed -> progress.stateChanged(progressed.state());
+            case TransferEffect.SendFrame(var link, var frame) -> links.ifOpen(link, port -> sendFrame(port, frame));
+            case TransferEffect.Forget forget -> run.memory.release(forget.index());
+            case TransferEffect.Progressed progressed -> run.actor.progress.stateChanged(progressed.state());
             case TransferEffect.Drop drop -> intake.drop(drop.handle());
-            case TransferEffect.SendPage send -> sendPage(send);
+            case TransferEffect.SendPage(var link, var page) ->
+                links.ifOpen(link, port -> send(port, new Frame(BulkCodec.PAGE, pages.payload(page))));
             case TransferEffect.KeepPage keep -> {
                 intake.keepPage(keep.page(), keep.handle());
-                runner.pageArrived(keep.page());
+                run.pageArrived(keep.page());
             }
             case TransferEffect.MakePage make -> makePage(make);
-            case TransferEffect.CheckPath check -> checkPath(check);
-            case TransferEffect.Measured measured -> wiring.listener().accessRateMeasured(measured.rate());
-            case TransferEffect.SlotWanted wanted -> wiring.listener().slotWanted(wanted.request());
-            case TransferEffect.LinksWanted _ -> wiring.listener().supplierLinksWanted();
-            case TransferEffect.PullPeersWanted _ -> wiring.listener().pullPeersWanted();
-            case TransferEffect.ParallelLinksWanted wanted -> wiring.listener().parallelLinksWanted(wanted.peer());
-            case TransferEffect.LinkDone done -> linkDone(done);
+            case TransferEffect.CheckPath check -> links.ifOpen(check.link(), this::checkPath);
+            case TransferEffect.ForGroup forGroup -> wiring.listener().forward(forGroup);
+            case TransferEffect.LinkDone done ->
+                links.ifOpen(done.link(), port -> wiring.listener().linkNoLongerNeeded(port.peer()));
             case TransferEffect.CloseLink close -> links.close(close);
             case TransferEffect.StreamEnds ends -> streamEnds(ends);
             case TransferEffect.Finish _ -> finish();
@@ -84,55 +70,51 @@ final class TransferEffectRunner {
         }
     }
 
-    private void sendFrame(TransferEffect.SendFrame effect) {
-        BulkLinkPort port = links.get(effect.link());
-        Link link = linkOf(effect.link());
-        if (port != null && link != null) {
-            send(link, BulkCodec.encode(effect.frame(), port.compression().localSupport(), wiring.allocator()));
-        }
+    private void sendFrame(BulkLinkPort port, BulkFrame frame) {
+        send(port, BulkCodec.encode(frame, port.compression().localSupport(), wiring.allocator()));
     }
 
-    private void sendPage(TransferEffect.SendPage effect) {
-        Link link = linkOf(effect.link());
-        if (link != null) {
-            send(link, new Frame(BulkCodec.PAGE, pages.payload(effect.page())));
-        }
-    }
-
-    private @Nullable Link linkOf(int number) {
-        BulkLinkPort port = links.get(number);
-        return port == null ? null : port.link();
-    }
-
-    private static void send(Link link, Frame frame) {
+    private static void send(BulkLinkPort port, Frame frame) {
         try {
-            link.send(frame.type(), frame.payload());
+            port.link().send(frame.type(), frame.payload());
         } finally {
             frame.release();
-        }
-    }
-
-    private void sendChunk(TransferEffect.SendChunk effect) {
-        BulkLinkPort port = links.get(effect.link());
-        if (port != null) {
-            sender.send(port, effect.index());
         }
     }
 
     private void makePage(TransferEffect.MakePage effect) {
         int page = effect.page();
         if (file.isGrowingSource()) {
-            growingContent.notifyWhenPageReady(page);
-            return;
+            awaitedPage = page;
+            notifyIfPageProduced();
+        } else if (pages.has(page)) {
+            // Peers may have this page from an earlier run, so it must not change.
+            onPageHashed(page);
+        } else {
+            Consumer<Fingerprints> hold = chunks -> {
+                pages.hold(page, pages.encodeFromFingerprints(page, chunks));
+                onPageHashed(page);
+            };
+            new PageHasher(run.header(), file, page).start(disk, hold, this::sourceFailed);
         }
-        new PageHasher(driver.header(), file, page)
-                .start(disk, chunks -> onPageHashed(page, chunks), this::sourceFailed);
     }
 
-    private void onPageHashed(int page, Fingerprints chunks) {
-        pages.hold(page, pages.encodeFromFingerprints(page, chunks));
-        if (page < driver.header().pageCount() - 1) {
-            driver.handleInput((core, now) -> core.pageReady(now, page));
+    /** Whether the core waits for piped input or a download. */
+    boolean awaitsInput() {
+        return awaitedPage != NO_PAGE;
+    }
+
+    void notifyIfPageProduced() {
+        int page = awaitedPage;
+        if (page != NO_PAGE && pages.has(page)) {
+            awaitedPage = NO_PAGE;
+            run.input((core, now) -> core.pageReady(now, page));
+        }
+    }
+
+    private void onPageHashed(int page) {
+        if (page < run.header().pageCount() - 1 || run.actor.progress.isDigestPublished()) {
+            run.input((core, now) -> core.pageReady(now, page));
             return;
         }
         // No recipient commits without the last page, so send that page only if the source's file is unchanged.
@@ -140,77 +122,83 @@ final class TransferEffectRunner {
         disk.runAction(
                 () -> file.requireOriginalUnchanged(pages),
                 () -> {
-                    wiring.listener().contentDigestKnown(driver.header(), pages.claimedFileDigest());
-                    driver.handleInput((core, now) -> core.pageReady(now, page));
+                    run.actor.progress.publishDigest(pages.claimedFileDigest());
+                    run.input((core, now) -> core.pageReady(now, page));
                 },
                 this::sourceFailed);
     }
 
     private void sourceFailed(StoreException e) {
-        driver.handleInput((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage())));
+        run.input((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage())));
     }
 
     private void finish() {
+        if (checkpoint.commitOutcome != null) {
+            run.input(checkpoint.commitOutcome);
+            return;
+        }
         AuthenticityCheck authenticity = wiring.listener().authenticityCheck();
         CompletableFuture<?> ready = authenticity.whenReady();
-        Runnable commit = () -> recovery.finishSources(() -> writes.whenWritten(() -> commit(authenticity)));
+        Runnable commit = () -> run.recovery.finishSources(() -> run.writes.whenWritten(() -> commit(authenticity)));
         if (ready.isDone()) {
             commit.run();
         } else {
-            var _ = ready.thenRun(() -> driver.execute(commit));
+            var _ = ready.thenRun(() -> run.later(commit));
         }
     }
 
     private void commit(AuthenticityCheck authenticity) {
-        if (driver.isOver()) {
+        if (run.isOver()) {
             return;
         }
-        TransferHeader finalHeader = driver.header();
+        TransferHeader finalHeader = run.header();
         disk.runAction(
                 () -> {
                     file.verifyCopy(pages);
                     authenticity.commitIfAuthentic(finalHeader, pages.computeFileDigest(), () -> {
-                        progress.publishComplete();
+                        run.actor.progress.publishComplete();
                         file.commit(wiring.listener()::beforeCommit);
                     });
                 },
-                () -> driver.handleInput(TransferCore::finished),
-                e -> driver.handleInput((core, now) -> e.kind() == StoreException.Kind.COPY_DAMAGED
+                () -> commitEnded(TransferCore::finished),
+                e -> commitEnded((core, now) -> e.kind() == StoreException.Kind.COPY_DAMAGED
                         // Other members may depend on this one, so it continues as a pure relay.
                         ? core.storeFailed(now, String.valueOf(e.getMessage()))
                         : core.finishFailed(now, String.valueOf(e.getMessage()))));
     }
 
+    private void commitEnded(TransferCore.Call outcome) {
+        checkpoint.commitOutcome = outcome;
+        run.input(outcome);
+    }
+
     private void abandonFile() {
-        writes.abandon();
-        recovery.cancel();
-        runner.closeFile();
+        checkpoint.retain(new TransferEvent.CopyAbandoned(
+                run.core.memberState() instanceof MemberState.Failed failed
+                        ? failed.reason()
+                        : "its copy is no longer readable"));
+        run.writes.abandon();
+        run.recovery.cancel();
+        run.actor.closeFile();
     }
 
     private void streamEnds(TransferEffect.StreamEnds effect) {
-        TransferHeader finalHeader = driver.header();
+        checkpoint.retain(new TransferEvent.PipedInputEnded(effect.end()));
+        TransferHeader finalHeader = run.header();
         file.pipedInputEnded(finalHeader);
         pages.pipedInputEnded(finalHeader, effect.end());
-        recovery.pipedInputEnded(finalHeader);
+        run.recovery.pipedInputEnded();
         if (file.isAtSource()) {
-            wiring.listener().contentDigestKnown(finalHeader, pages.claimedFileDigest());
+            run.actor.progress.publishDigest(pages.claimedFileDigest());
         }
-        progress.publishSnapshot();
+        run.actor.progress.publishSnapshot();
         wiring.listener().pipedInputEnded();
     }
 
-    private void linkDone(TransferEffect.LinkDone effect) {
-        BulkLinkPort port = links.get(effect.link());
-        if (port != null) {
-            wiring.listener().linkNoLongerNeeded(port.peer());
-        }
-    }
-
-    private void checkPath(TransferEffect.CheckPath effect) {
-        BulkLinkPort port = links.get(effect.link());
-        Link link = linkOf(effect.link());
-        if (!isCpuBound() && port != null && link != null && !port.isCpuBound() && link.isPathLimited()) {
-            driver.handleInBatch((core, now) -> core.pathLimited(now, effect.link(), link.isLossLimited()));
+    private void checkPath(BulkLinkPort port) {
+        Link link = port.link();
+        if (!isCpuBound() && !port.isCpuBound() && link.isPathLimited()) {
+            run.inputInBatch((core, now) -> core.pathLimited(now, port.number(), link.isLossLimited()));
         }
     }
 

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -57,6 +58,19 @@ final class TransferFile {
         void read(long position, int length, ByteBuf into) throws StoreException;
     }
 
+    /** The location of a copy, and the services that decide whether it has room and may be committed. */
+    record Storage(
+            Path directory,
+            PartialCopyCleaner cleaner,
+            DirectoryStore directories,
+            FileOpener opener,
+            DiskBudget budget,
+            CommitGuard guard) {
+        Destination destination(TransferHeader header) {
+            return Destination.of(directory, header, directories, opener).withBudget(budget);
+        }
+    }
+
     /** The transfer's header, which is replaced when piped input ends. */
     private volatile TransferHeader header;
 
@@ -64,15 +78,13 @@ final class TransferFile {
     private final @Nullable ChunkFile source;
     private final boolean isGrowingSource;
 
-    private final @Nullable Path directory;
-    private final PartialCopyCleaner cleaner;
-    private final DirectoryStore directories;
-    private final FileOpener opener;
+    /** Null if the content is not written to a copy. */
+    private final @Nullable Storage storage;
+
+    /** Whether the copy is only relayed, and is never committed. */
+    private final boolean relayOnly;
+
     private final ChunkChecksums checksums = new ChunkChecksums();
-    private volatile CommitGuard commitGuard = CommitGuard.ALWAYS;
-    private volatile DiskBudget budget = DiskBudget.withoutLimits();
-    /** Whether the copy is only relayed, and is never committed. Set before the first use. */
-    private boolean relayOnly;
 
     private @Nullable IncomingFile copy;
     private @Nullable StoreException failure;
@@ -83,73 +95,34 @@ final class TransferFile {
             ByteBufAllocator allocator,
             @Nullable ChunkFile source,
             boolean isGrowingSource,
-            @Nullable Path directory,
-            PartialCopyCleaner cleaner,
-            DirectoryStore directories,
-            FileOpener opener) {
+            @Nullable Storage storage,
+            boolean relayOnly) {
         this.header = header;
         this.allocator = allocator;
         this.source = source;
         this.isGrowingSource = isGrowingSource;
-        this.directory = directory;
-        this.cleaner = cleaner;
-        this.directories = directories;
-        this.opener = opener;
+        this.storage = storage;
+        this.relayOnly = relayOnly;
     }
 
     /** Wraps the source's content, which is complete unless it is piped input. */
     static TransferFile original(TransferHeader header, ChunkFile source, ByteBufAllocator allocator) {
-        return new TransferFile(
-                header,
-                allocator,
-                source,
-                source instanceof StreamedFile,
-                null,
-                PartialCopyCleaner.NONE,
-                DirectoryStore.NONE,
-                FileOpener.SYSTEM);
+        return new TransferFile(header, allocator, source, source instanceof StreamedFile, null, false);
     }
 
-    /** Creates a recipient's copy in a directory. The disk is not accessed before {@link #open}. */
-    static TransferFile copy(
-            TransferHeader header,
-            Path directory,
-            PartialCopyCleaner cleaner,
-            DirectoryStore directories,
-            FileOpener opener,
-            ByteBufAllocator allocator) {
-        return new TransferFile(header, allocator, null, false, directory, cleaner, directories, opener);
+    /** Creates a recipient's copy. The disk is not accessed before {@link #open}. */
+    static TransferFile copy(TransferHeader header, Storage storage, ByteBufAllocator allocator) {
+        return new TransferFile(header, allocator, null, false, storage, false);
     }
 
     /** As {@link #copy}, for a copy that this node keeps only to relay it. */
-    static TransferFile relayOnly(
-            TransferHeader header, Path directory, FileOpener opener, ByteBufAllocator allocator) {
-        TransferFile file = copy(header, directory, PartialCopyCleaner.NONE, DirectoryStore.NONE, opener, allocator);
-        file.relayOnly = true;
-        return file;
+    static TransferFile relayOnly(TransferHeader header, Storage storage, ByteBufAllocator allocator) {
+        return new TransferFile(header, allocator, null, false, storage, true);
     }
 
     /** As {@link #copy}, for content that this node downloads from an origin. */
-    static TransferFile forDownload(
-            TransferHeader header,
-            Path directory,
-            PartialCopyCleaner cleaner,
-            FileOpener opener,
-            ByteBufAllocator allocator) {
-        return new TransferFile(header, allocator, null, true, directory, cleaner, DirectoryStore.NONE, opener);
-    }
-
-    /** Sets the guard that decides whether the copy may be committed. Call before {@link #open}; any thread. */
-    TransferFile setCommitGuard(CommitGuard guard) {
-        commitGuard = guard;
-        return this;
-    }
-
-    /**
-     * Sets the disk budget, which decides whether there is room for the copy. Call before {@link #open}; any thread.
-     */
-    void setDiskBudget(DiskBudget nodeBudget) {
-        budget = nodeBudget;
+    static TransferFile forDownload(TransferHeader header, Storage storage, ByteBufAllocator allocator) {
+        return new TransferFile(header, allocator, null, true, storage, false);
     }
 
     /** Replaces the header when the exact length of piped input is known. May be called on any thread. */
@@ -179,6 +152,11 @@ final class TransferFile {
         return new VerifiedFile(chunks, header.fileBytes(), header.chunkBytes(), digests, checksums);
     }
 
+    /** The number of bytes read so far, if this node is the source of piped input. May be called on any thread. */
+    OptionalLong pipedBytes() {
+        return source instanceof StreamedFile stream ? OptionalLong.of(stream.sizeBytes()) : OptionalLong.empty();
+    }
+
     ChunkChecksums checksums() {
         return checksums;
     }
@@ -198,12 +176,12 @@ final class TransferFile {
         if (failure != null) {
             throw failure;
         }
-        if (closed || directory == null) {
+        if (closed || storage == null) {
             throw new StoreException(StoreException.Kind.IO, "the file of " + header.id() + " is not open for writing");
         }
         if (copy == null) {
             try {
-                copy = create(directory);
+                copy = create(storage);
             } catch (StoreException e) {
                 failure = e;
                 throw e;
@@ -212,18 +190,18 @@ final class TransferFile {
         return copy;
     }
 
-    private IncomingFile create(Path targetDirectory) throws StoreException {
+    private IncomingFile create(Storage target) throws StoreException {
         if (relayOnly) {
             return IncomingFile.unnamed(
-                    targetDirectory,
+                    target.directory(),
                     header.fileBytes(),
                     header.kind().sendsChunks() ? header.bytesMin() : 0,
-                    opener,
-                    budget);
+                    target.opener(),
+                    target.budget());
         }
-        cleaner.sweep(targetDirectory);
-        commitGuard.checkAllowed();
-        IncomingFile file = destination(targetDirectory).open(cleaner.keepsPartialCopies());
+        target.cleaner().sweep(target.directory());
+        target.guard().checkAllowed();
+        IncomingFile file = target.destination(header).open(target.cleaner().keepsPartialCopies());
         if (needsReadBack() && header.fileBytes() > DirectFile.CACHED_BYTES) {
             file.startChangeWatch();
         }
@@ -357,10 +335,6 @@ final class TransferFile {
         return validChunks;
     }
 
-    private Destination destination(Path targetDirectory) {
-        return Destination.of(targetDirectory, header, directories, opener).withBudget(budget);
-    }
-
     /**
      * Opens the previous version, from which chunks can be reused; empty if there is none. If {@link SameFileSource}
      * has found a stored file of the same length whose sampled chunks match the transfer's digests, that file is used.
@@ -368,11 +342,12 @@ final class TransferFile {
      */
     Optional<SourceContent> openPreviousVersion() throws StoreException {
         Path target = open().target();
+        Storage copyStorage = Objects.requireNonNull(storage);
         Optional<Path> matchingFile = open().reused();
         try {
             return matchingFile.isPresent()
-                    ? Optional.of(SourceFile.open(matchingFile.get(), opener))
-                    : destination(Objects.requireNonNull(directory)).previousVersion(target);
+                    ? Optional.of(SourceFile.open(matchingFile.get(), copyStorage.opener()))
+                    : copyStorage.destination(header).previousVersion(target);
         } catch (IOException e) {
             throw StoreException.of("inspect", target, e);
         }
@@ -540,7 +515,8 @@ final class TransferFile {
             incoming.setFinalLength(header.fileBytes());
         }
         if (!relayOnly) {
-            incoming.finish(header.metadata(), listener, commitGuard);
+            incoming.finish(
+                    header.metadata(), listener, Objects.requireNonNull(storage).guard());
         }
     }
 

@@ -3,27 +3,23 @@ package dev.banyan.overlay.engine.bulk;
 import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
-import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
-import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.net.link.LinkEnd;
 import dev.banyan.tree.protocol.NodeId;
 import java.nio.file.Path;
 
 /**
- * Receives the events of a {@link TransferRunner}. Except where noted, calls run on the transfer's event loop and must
+ * Receives the events of a {@link TransferActor}. Except where noted, calls run on the transfer's event loop and must
  * not block; {@link #ended} is the last.
  */
 public interface TransferListener {
     /** Reports this member's progress or result. A final result is reported immediately. */
     void stateChanged(MemberState state);
 
-    /** Reports this node's download and upload rates over the last measurement window, which lasts at least a second. */
-    void accessRateMeasured(AccessRate rate);
-
-    /** Requests a slot (a period of cross-site bandwidth), to be granted by {@link TransferRunner#slotGranted}. */
-    void slotWanted(SiteSlot.Request request);
+    /** Passes on the core's measured rates, and its requests for links and slots. */
+    void forward(TransferEffect.ForGroup effect);
 
     /**
      * Reports the transfer's statistics: at most once per {@code snapshotInterval}, and also when piped input ends,
@@ -36,14 +32,14 @@ public interface TransferListener {
         return ContentSink.NONE;
     }
 
-    /** Returns the supplier of the transfer's patch. Called once, by the thread that creates the runner. */
+    /** Returns the supplier of the transfer's patch. Called once, by the thread that creates the actor. */
     default PatchSupplier patchSupplier() {
         return PatchSupplier.NONE;
     }
 
     /**
-     * Returns the guard that decides whether the received file may be committed. Called once, by the thread that
-     * creates the runner.
+     * Returns the guard that decides whether the received file may be committed. Called by the thread that
+     * creates the actor.
      */
     default CommitGuard commitGuard() {
         return CommitGuard.ALWAYS;
@@ -75,7 +71,7 @@ public interface TransferListener {
     /**
      * Called when a bulk link to a peer has closed, or a dial to the peer has failed.
      *
-     * @param peer as given to {@link TransferRunner#linkListener}
+     * @param peer as given to {@link TransferActor#linkListener}
      * @param wasOpen false if the dial failed
      */
     void linkClosed(NodeId peer, LinkEnd end, boolean wasOpen);
@@ -85,17 +81,8 @@ public interface TransferListener {
      */
     void linkNoLongerNeeded(NodeId peer);
 
-    /** Requests links to peers that can supply chunks, because this node cannot store the file and lacks chunks that it must forward. */
-    void supplierLinksWanted();
-
-    /** Requests links to additional members (pull peers), because this node has begun to request chunks outside the planned trees. */
-    default void pullPeersWanted() {}
-
-    /** Requests parallel links to this peer, because packet loss limits the rate of a single link. */
-    default void parallelLinksWanted(NodeId peer) {}
-
     /**
-     * Called when the runner has released its resources: the links are closing, the file is closed, and no buffers are
+     * Called when the actor has released its resources: the links are closing, the file is closed, and no buffers are
      * held.
      */
     void ended();

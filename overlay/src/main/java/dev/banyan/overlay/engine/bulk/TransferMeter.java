@@ -1,6 +1,5 @@
 package dev.banyan.overlay.engine.bulk;
 
-import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.TransferStats;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
@@ -17,9 +16,8 @@ final class TransferMeter {
     private final Map<NodeId, Long> sentBytesPerPeer = new TreeMap<>();
     private final Map<NodeId, Inflow> inflows = new TreeMap<>();
     private final Map<NodeId, TransferSnapshot.Exported> crossSiteSentPerPeer = new TreeMap<>();
-    private final Rate verifiedRate = new Rate();
     private final Rate sentRate = new Rate();
-    private final TransferSavings savings;
+    private final TransferSavings savings = new TransferSavings();
     private long verifiedBytes;
     private int verifiedChunks;
     private long recoveredBytes;
@@ -30,10 +28,6 @@ final class TransferMeter {
     private long crossSiteSentBytes;
     private long crossSiteReceivedBytes;
     private int malformedFrames;
-
-    TransferMeter(TransferSavings savings) {
-        this.savings = savings;
-    }
 
     TransferSavings savings() {
         return savings;
@@ -89,33 +83,24 @@ final class TransferMeter {
         malformedFrames++;
     }
 
-    /** Returns the statistics. Also samples the rates, which are updated only here. */
+    /** Returns the statistics. Also samples the send rate, which is updated only here. */
     synchronized TransferSnapshot snapshot(
-            long nowNanos,
-            MemberState state,
-            long fileBytes,
-            boolean growing,
-            TransferStats stats,
-            int links,
-            long hotBytes) {
+            long nowNanos, long fileBytes, boolean growing, TransferStats stats, int links) {
+        sentRate.update(nowNanos, sentBytes);
         Map<NodeId, TransferSnapshot.Received> receivedPerPeer = new TreeMap<>();
         inflows.forEach((peer, inflow) ->
                 receivedPerPeer.put(peer, new TransferSnapshot.Received(inflow.bytes, inflow.crossSite)));
         return new TransferSnapshot(
-                state,
                 fileBytes,
                 growing,
                 verifiedBytes,
                 verifiedChunks,
                 recoveredBytes,
-                verifiedRate.update(nowNanos, verifiedBytes - recoveredBytes),
                 sentBytes,
-                sentRate.update(nowNanos, sentBytes),
                 sentBytesPerPeer,
                 stats,
                 malformedFrames,
                 links,
-                hotBytes,
                 Duration.ofNanos(longestGapNanos),
                 receivedPerPeer,
                 crossSiteSentPerPeer,
@@ -138,12 +123,12 @@ final class TransferMeter {
         private double perSecond;
         private double peakPerSecond;
 
-        double update(long nowNanos, long newCount) {
+        void update(long nowNanos, long newCount) {
             double seconds = (nowNanos - lastSampleNanos) / 1e9;
             if (!started) {
                 started = true;
             } else if (seconds <= 0) {
-                return perSecond;
+                return;
             } else {
                 double weight = 1 - Math.exp(-seconds / RATE_TIME_CONSTANT_SECONDS);
                 perSecond += weight * ((newCount - lastCount) / seconds - perSecond);
@@ -151,7 +136,6 @@ final class TransferMeter {
             }
             lastSampleNanos = nowNanos;
             lastCount = newCount;
-            return perSecond;
         }
     }
 }

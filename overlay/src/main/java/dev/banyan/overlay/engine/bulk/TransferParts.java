@@ -1,11 +1,16 @@
 package dev.banyan.overlay.engine.bulk;
 
-/** The collaborators that are shared by the classes that run one transfer on one node. */
+/** The collaborators that are shared by the classes of one {@link TransferRun}. */
 record TransferParts(
-        TransferRunner.Wiring wiring,
-        CoreDriver driver,
+        TransferActor.Wiring wiring,
+        TransferRun run,
         TransferFile file,
         DiskQueue disk,
         Pages pages,
         ChunkMemory memory,
-        TransferMeter meter) {}
+        TransferMeter meter,
+        Checkpoint checkpoint) {
+    long nowNanos() {
+        return wiring.nanoClock().getAsLong();
+    }
+}

@@ -2,7 +2,6 @@ package dev.banyan.overlay.engine.bulk;
 
 import dev.banyan.overlay.engine.bulk.disk.CpuDemand;
 import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
-import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkService;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
@@ -12,9 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -42,20 +39,13 @@ final class TransferSampler {
     private static final String CROSS_SITE_LIMIT = "banyan.bulk.cross-site-limit";
     private static final String DOWN_LIMIT = "banyan.link.down-limit";
 
-    private final TransferParts parts;
-    private final BulkLinkPorts ports;
-    private final GrowingContent growing;
-    private final Supplier<TransferSnapshot> snapshots;
+    private final TransferActor actor;
     private long inboundSlotEndNanos = Long.MIN_VALUE;
     private long outboundSlotEndNanos = Long.MIN_VALUE;
     private @Nullable SampleInProgress currentSample;
 
-    TransferSampler(
-            TransferParts parts, BulkLinkPorts ports, GrowingContent growing, Supplier<TransferSnapshot> snapshots) {
-        this.parts = parts;
-        this.ports = ports;
-        this.growing = growing;
-        this.snapshots = snapshots;
+    TransferSampler(TransferActor actor) {
+        this.actor = actor;
     }
 
     /** Records when a cross-site slot ends. Until then, the transfer counts as throttled in the slot's direction. */
@@ -69,16 +59,16 @@ final class TransferSampler {
     }
 
     /** Takes a sample, which completes after about a second. Concurrent requests share one sample. */
-    CompletionStage<TransferSample> sample(LinkService linkService) {
+    void sample(LinkService linkService, CompletableFuture<TransferSample> result) {
         if (currentSample == null || currentSample.result.isDone()) {
             currentSample = new SampleInProgress(linkService);
             currentSample.pollLater();
         }
-        return currentSample.result;
+        var _ = currentSample.result.thenAccept(result::complete);
     }
 
     private long nowNanos() {
-        return parts.wiring().nanoClock().getAsLong();
+        return actor.wiring.nanoClock().getAsLong();
     }
 
     /** Counts the polls at which each condition held. */
@@ -107,7 +97,7 @@ final class TransferSampler {
         final CompletableFuture<TransferSample> result = new CompletableFuture<>();
         private final LinkService linkService;
         private final long beganNanos = nowNanos();
-        private final TransferSnapshot before = snapshots.get();
+        private final TransferSnapshot before = actor.progress.snapshot();
         private final CpuDemand loopCpu = CpuDemand.ofCurrentThread();
         private final CpuDemand diskCpu = CpuDemand.ofDiskThreads();
         private final ConditionCounts waits = new ConditionCounts();
@@ -121,18 +111,18 @@ final class TransferSampler {
         }
 
         void pollLater() {
-            var _ = parts.wiring().loop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = actor.wiring.loop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
 
         private void poll() {
             polls++;
-            waits.count(TransferSample.DISK, parts.disk().pendingCount() > 0);
-            waits.count(TransferSample.INPUT, growing.awaitsInput());
+            waits.count(TransferSample.DISK, actor.disk.pendingCount() > 0);
+            waits.count(TransferSample.INPUT, actor.run().effects.awaitsInput());
             receiveLimits.count(DOWN_LIMIT, linkService.isDownLimitReached());
             receiveLimits.count(CROSS_SITE_LIMIT, nowNanos() < inboundSlotEndNanos);
-            ports.all().forEach(this::pollLink);
+            actor.run().links.all().forEach(this::pollLink);
             long elapsedNanos = nowNanos() - beganNanos;
-            if (parts.driver().isOver()) {
+            if (actor.run().isOver()) {
                 result.complete(TransferSample.NONE);
             } else if (elapsedNanos < WINDOW_NANOS) {
                 pollLater();
@@ -142,23 +132,22 @@ final class TransferSampler {
         }
 
         private void pollLink(BulkLinkPort port) {
-            Link link = port.link();
-            boolean hasBacklog = link != null && link.isPathLimited();
+            boolean hasBacklog = port.link().isPathLimited();
             boolean isSlotLimited = port.isCrossSite() && nowNanos() < outboundSlotEndNanos;
             backlogs.count(port.peer().name(), hasBacklog || isSlotLimited);
             ConditionCounts limits = sendLimits.computeIfAbsent(port.peer(), _ -> new ConditionCounts());
-            limits.count("--limit", hasBacklog && parts.wiring().limit().isThrottling());
+            limits.count("--limit", hasBacklog && actor.wiring.limit().isThrottling());
             limits.count(
                     "banyan.bulk.source-limit",
                     hasBacklog
-                            && parts.file().isAtSource()
-                            && parts.wiring().sourceLimit().isThrottling());
+                            && actor.file.isAtSource()
+                            && actor.wiring.sourceLimit().isThrottling());
             limits.count("banyan.link.up-limit", hasBacklog && linkService.isUpLimitReached());
             limits.count(CROSS_SITE_LIMIT, isSlotLimited);
         }
 
         private TransferSample summarise(long elapsedNanos) {
-            TransferSnapshot after = snapshots.get();
+            TransferSnapshot after = actor.progress.snapshot();
             ToLongFunction<ToLongFunction<TransferSnapshot>> rate =
                     bytes -> (long) ((bytes.applyAsLong(after) - bytes.applyAsLong(before)) * 1e9 / elapsedNanos);
             TransferSnapshot.Received nothing = new TransferSnapshot.Received(0, false);
@@ -183,15 +172,14 @@ final class TransferSampler {
                     .thenComparing(TransferSample.Peer::backlogged)
                     .reversed());
             // The source holds the whole file, except in a download, where only the verified chunks count.
-            boolean holdsAll = parts.file().isAtSource()
-                    && !(parts.driver().header().isOpen() && parts.file().isGrowingSource());
+            boolean holdsAll = actor.file.isAtSource() && !(actor.header().isOpen() && actor.file.isGrowingSource());
             return new TransferSample(
                     holdsAll ? after.fileBytes() : after.verifiedBytes(),
-                    parts.driver().header().chunkBytes(),
+                    actor.header().chunkBytes(),
                     localCauseOfDelay(elapsedNanos),
                     receiveLimits.mostFrequent(MAJORITY_FRACTION * polls),
                     rate.applyAsLong(TransferSnapshot::sentBytes),
-                    parts.meter().peakSentBytesPerSecond(),
+                    actor.meter.peakSentBytesPerSecond(),
                     peers.subList(0, Math.min(peers.size(), TransferSample.PEERS_MAX)));
         }
 
@@ -205,7 +193,7 @@ final class TransferSampler {
             if (waits.exceeds(TransferSample.INPUT, MAJORITY_FRACTION * polls)) {
                 return TransferSample.INPUT;
             }
-            return parts.driver().isAtCopiesLimit() ? TransferSample.COPIES_CAP : "";
+            return actor.run().core.isAtCopiesLimit() ? TransferSample.COPIES_CAP : "";
         }
     }
 }

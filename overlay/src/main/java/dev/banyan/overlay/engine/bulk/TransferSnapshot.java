@@ -1,6 +1,5 @@
 package dev.banyan.overlay.engine.bulk;
 
-import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.engine.bulk.transfer.TransferStats;
 import dev.banyan.tree.protocol.NodeId;
@@ -14,7 +13,6 @@ import java.util.TreeMap;
  * The statistics of one file transfer on one node at one instant. "As compressed" means the size on the wire, after any
  * compression.
  *
- * @param state this member's progress or result
  * @param fileBytes the size of the file; if the source is still reading the file from a pipe, the size known to this
  *     node so far
  * @param growing whether the final size is still unknown
@@ -23,15 +21,12 @@ import java.util.TreeMap;
  * @param verifiedChunks the number of these chunks
  * @param resumedBytes the size of the verified chunks that were recovered locally, for example from a partial copy or
  *     from the previous version of the file
- * @param verifiedBytesPerSecond the verification rate over about the last second, without {@code resumedBytes}
  * @param sentBytes the payload of all chunks passed to links, before compression, including chunks sent on a peer's
  *     explicit request
- * @param sentBytesPerSecond the send rate over about the last second
  * @param sentBytesPerPeer {@code sentBytes} by peer, including peers whose links have closed
  * @param stats the counters of the transfer's state machine: duplicates, corrupt chunks and protocol violations
  * @param malformedFrames the number of frames that were rejected as malformed
  * @param links the number of open links
- * @param hotBytes the size of the chunks that this transfer caches in memory for sending
  * @param longestGap the longest time so far between two successive verified chunks from the network
  * @param receivedPerPeer the payload of all received chunks, as compressed, by peer; includes duplicates
  * @param exportedPerPeer the payload sent to each peer in another site, as compressed
@@ -40,20 +35,16 @@ import java.util.TreeMap;
  * @param saved the bytes that this node did not have to receive, thanks to compression, local data or a patch
  */
 public record TransferSnapshot(
-        MemberState state,
         long fileBytes,
         boolean growing,
         long verifiedBytes,
         int verifiedChunks,
         long resumedBytes,
-        double verifiedBytesPerSecond,
         long sentBytes,
-        double sentBytesPerSecond,
         Map<NodeId, Long> sentBytesPerPeer,
         TransferStats stats,
         int malformedFrames,
         int links,
-        long hotBytes,
         Duration longestGap,
         Map<NodeId, Received> receivedPerPeer,
         Map<NodeId, Exported> exportedPerPeer,

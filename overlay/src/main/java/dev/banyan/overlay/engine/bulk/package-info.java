@@ -3,10 +3,10 @@
  * {@code transfer} exchanges the chunks of one transfer, and {@code coordinator} announces transfers and collects their
  * results.
  *
- * <p>This package is the shell of {@code transfer}. A {@link dev.banyan.overlay.engine.bulk.TransferRunner} is given
+ * <p>This package is the shell of {@code transfer}. A {@link dev.banyan.overlay.engine.bulk.TransferActor} is given
  * links, and the content to send or the directory to receive into. It sends frames and reports progress, but does not
- * choose chunks or peers, maintain the tree or use actors. Each transfer runs on one event loop and needs no locks.
- * Blocking work runs on the disk pool, which posts its results to that loop.
+ * choose chunks or peers, or maintain the tree. It runs on one event loop and needs no locks. Blocking work runs on the
+ * disk pool, which sends its results to the actor.
  *
  * <p>All subpackages use these terms:
  *
@@ -14,6 +14,7 @@
  *   <dt>Core, shell<dd>A core is a pure state machine: it takes inputs with the current time, and returns effects. Its
  *       shell executes the effects, and performs all I/O. A method {@code nextWakeNanos} returns when the next update
  *       is due, or {@code TreeProtocol.NEVER}.
+ *   <dt>Run<dd>The life of a transfer's actor from its start or restart until it fails or stops.
  *   <dt>Source<dd>The member that sends a transfer. The members flood the transfer's header along the group's tree in
  *       an announcement, which also carries the content if the file is small (inline).
  *   <dt>Result<dd>A member's progress or final state. It is settled once it is final and the member's hook, the program

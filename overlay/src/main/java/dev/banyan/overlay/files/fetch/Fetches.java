@@ -2,7 +2,8 @@ package dev.banyan.overlay.files.fetch;
 
 import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.engine.bulk.ContentSink;
-import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.TransferActor;
+import dev.banyan.overlay.engine.bulk.TransferActors;
 import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
 import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
@@ -295,16 +296,16 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     @Override
-    public TransferRunner createRunner(TransferRunner.Wiring runnerWiring, TransferCore transfer) {
+    public TransferActor createActor(TransferActor.Wiring actorWiring, TransferCore transfer) {
         TransferHeader header = transfer.header();
         SourceContent cached = announcedContent.remove(header.id());
         if (cached != null) {
-            return TransferRunner.send(runnerWiring, transfer, cached);
+            return TransferActors.send(actorWiring, transfer, cached);
         }
         FetchCore.Role role = core.roleIn(header);
         if (role == FetchCore.Role.PASS_ON && header.source().equals(wiring.self())) {
-            return TransferRunner.relayFromMemory(
-                    runnerWiring, transfer, "the download was withdrawn before it started");
+            return TransferActors.relayFromMemory(
+                    actorWiring, transfer, "the download was withdrawn before it started");
         }
         if (role == FetchCore.Role.PASS_ON) {
             String reason = whyNotStored(header).orElse("this node does not cache it");
@@ -313,20 +314,20 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                     header.fileName(),
                     header.source().name(),
                     reason);
-            return TransferRunner.relayFromMemory(runnerWiring, transfer, reason);
+            return TransferActors.relayFromMemory(actorWiring, transfer, reason);
         }
         PendingFetch pending = requirePending(FetchCore.keyOf(header));
         CompletableFuture<Void> predecessorsClosed = wiring.factory().predecessorsClosed(header);
         if (role == FetchCore.Role.DOWNLOAD) {
             Download download = Objects.requireNonNull(pending.download);
-            return TransferRunner.fetch(
-                    runnerWiring, transfer, requireCache().directory(), predecessorsClosed, download::begin);
+            return TransferActors.fetch(
+                    actorWiring, transfer, requireCache().directory(), predecessorsClosed, download::begin);
         }
         pending.copy.setFrom(From.GROUP);
         // The transfer starts even if no room could be reserved, and fails only if the disk really is full.
         CompletableFuture<Void> ready =
                 CompletableFuture.allOf(predecessorsClosed, pending.roomReserved.exceptionally(_ -> null));
-        return TransferRunner.receive(runnerWiring, transfer, requireCache().directory(), Optional.empty(), ready);
+        return TransferActors.receive(actorWiring, transfer, requireCache().directory(), Optional.empty(), ready);
     }
 
     private Optional<String> whyNotStored(TransferHeader header) {

@@ -6,7 +6,8 @@ import dev.banyan.overlay.base.threads.Lazy;
 import dev.banyan.overlay.engine.bulk.ContentSink;
 import dev.banyan.overlay.engine.bulk.PatchMode;
 import dev.banyan.overlay.engine.bulk.PatchSupplier;
-import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.TransferActor;
+import dev.banyan.overlay.engine.bulk.TransferActors;
 import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
@@ -143,10 +144,10 @@ public final class Patches implements PatchHandler {
     }
 
     @Override
-    public TransferRunner receive(TransferRunner.Wiring runnerWiring, TransferCore core) {
+    public TransferActor receive(TransferActor.Wiring actorWiring, TransferCore core) {
         return workers.get().receiver.mayStore(core.header())
-                ? TransferRunner.relayViaTemporaryFile(runnerWiring, core, workers.get().resources.scratchDirectory)
-                : TransferRunner.relayFromMemory(runnerWiring, core, "this node has not requested the patch");
+                ? TransferActors.relayViaTemporaryFile(actorWiring, core, workers.get().resources.scratchDirectory)
+                : TransferActors.relayFromMemory(actorWiring, core, "this node has not requested the patch");
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.files.transfers;
 
 import dev.banyan.overlay.engine.bulk.ContentSink;
-import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.TransferActor;
 import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
@@ -18,21 +18,21 @@ public interface FetchHandler {
     void lookUp(String key, boolean isAuthorized);
 
     /**
-     * Registers a transfer that starts on this node; {@link #createRunner} follows.
+     * Registers a transfer that starts on this node; {@link #createActor} follows.
      *
      * @param closed completes, on any thread, when the transfer has released its files
      * @return where the transfer reports its verified content
      */
     ContentSink started(TransferHeader header, CompletionStage<Void> closed);
 
-    TransferRunner createRunner(TransferRunner.Wiring runnerWiring, TransferCore transfer);
+    TransferActor createActor(TransferActor.Wiring actorWiring, TransferCore transfer);
 
     /** Called when the coordinator refuses any transfer from this node, even one that is not a download. */
     void refused(TransferId id, String reason);
 
     void stateChanged(TransferHeader header, MemberState state);
 
-    /** The coordinator has ended a transfer; its runner may still be writing. */
+    /** The coordinator has ended a transfer; its actor may still be writing. */
     void ended(TransferHeader header, CoordinatorEffect.End end);
 
     void close(String reason);

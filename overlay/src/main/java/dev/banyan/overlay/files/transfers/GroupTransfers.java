@@ -4,8 +4,10 @@ import dev.banyan.overlay.base.threads.Lazy;
 import dev.banyan.overlay.engine.bulk.AuthenticityCheck;
 import dev.banyan.overlay.engine.bulk.ContentSink;
 import dev.banyan.overlay.engine.bulk.PatchSupplier;
+import dev.banyan.overlay.engine.bulk.TransferActor;
+import dev.banyan.overlay.engine.bulk.TransferActors;
+import dev.banyan.overlay.engine.bulk.TransferCommand;
 import dev.banyan.overlay.engine.bulk.TransferListener;
-import dev.banyan.overlay.engine.bulk.TransferRunner;
 import dev.banyan.overlay.engine.bulk.TransferSample;
 import dev.banyan.overlay.engine.bulk.TransferSnapshot;
 import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
@@ -20,8 +22,8 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
 import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
-import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
@@ -56,8 +58,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this node's transfers in one group: starts and ends their runners, dials and accepts their links, and reports their progress
- * to the {@link TransferCoordinator}. Each runner is assigned to one of the link event loops. Unless stated otherwise,
+ * Runs this node's transfers in one group: starts and ends their actors, dials and accepts their links, and reports their progress
+ * to the {@link TransferCoordinator}. Each actor is assigned to one of the link event loops. Unless stated otherwise,
  * this class runs on the group's event loop.
  */
 public final class GroupTransfers implements TransferFeature, TransferActions, Announcer {
@@ -84,7 +86,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
     }
 
-    private record Run(TransferRunner runner, RunListener listener) {}
+    private record Run(TransferActor actor, RunListener listener) {}
 
     private final TransferWiring wiring;
     private final NodeId self;
@@ -135,6 +137,10 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         Optional.ofNullable(running.get(id)).ifPresent(action);
     }
 
+    private void tell(TransferId id, TransferCommand command) {
+        ifRunning(id, run -> run.actor().tell(command));
+    }
+
     private void abandon(Sending send, String reason) {
         send.abandon(wiring.factory());
         send.transfer().fail(reason);
@@ -148,7 +154,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             if (run == null) {
                 sample.complete(TransferSample.NONE);
             } else {
-                run.runner().sample(group.host().links(), sample::complete);
+                run.actor().tell(new TransferCommand.Sample(group.host().links(), sample));
             }
         });
         // Complete on another thread, so that a caller that encodes the sample does not delay the transfer.
@@ -191,7 +197,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             refuse(offered, "transfer " + transferId + " is unknown on this node");
             return;
         }
-        Optional<LinkRole> role = group.core().roleOnBulkLink(run.runner().header(), peer);
+        Optional<LinkRole> role = group.core().roleOnBulkLink(run.actor().header(), peer);
         if (role.isEmpty()) {
             refuse(offered, self + " is not a tree neighbour of " + peer);
         } else {
@@ -200,12 +206,9 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     }
 
     private LinkListener linkListener(Run run, NodeId peer, LinkRole role) {
-        return group.core()
-                .otherSiteOf(run.runner().header().id(), peer)
-                .map(site -> run.runner()
-                        .crossSiteLinkListener(
-                                peer, role, site, wiring.factory().crossSiteLimit()))
-                .orElseGet(() -> run.runner().linkListener(peer, role));
+        TransferActor actor = run.actor();
+        return actor.linkListener(
+                peer, role, group.core().otherSiteOf(actor.header().id(), peer));
     }
 
     private static void refuse(OfferedLink offered, String reason) {
@@ -260,15 +263,15 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             case CoordinatorEffect.Refused refused -> refused(refused);
             case CoordinatorEffect.End end -> end(end);
             case CoordinatorEffect.CloseBulkLinks close ->
-                ifRunning(close.id(), run -> run.runner().closeLinks(close.peer(), "no longer needed"));
+                tell(close.id(), new TransferCommand.CloseLinks(close.peer(), "no longer needed"));
             case CoordinatorEffect.MakePlan plan -> makePlan(plan);
             case CoordinatorEffect.SetPlannedParents planned ->
-                ifRunning(planned.id(), run -> run.runner().setPlannedParents(planned.parents()));
+                tell(planned.id(), new TransferCommand.SetPlannedParents(planned.parents()));
             case CoordinatorEffect.SetSendLimit limit -> setSendLimit(limit);
             case CoordinatorEffect.SetCrossSiteLimit limit ->
-                ifRunning(limit.id(), run -> run.runner().setCrossSiteLimit(limit.bitsPerSecond()));
+                tell(limit.id(), new TransferCommand.SetCrossSiteLimit(limit.bitsPerSecond()));
             case CoordinatorEffect.SlotGranted granted ->
-                ifRunning(granted.id(), run -> run.runner().slotGranted(granted.inbound(), granted.slot()));
+                tell(granted.id(), new TransferCommand.GrantSlot(granted.inbound(), granted.slot()));
             case CoordinatorEffect.VerifySignature verify ->
                 ifRunning(
                         verify.id(),
@@ -289,21 +292,22 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         Sending send = sending.get(header.id());
         KindHandler handler = new KindHandlers(header, wiring, storage, releases, fetches, patches).select();
         RunListener listener = new RunListener(header, handler);
-        TransferRunner runner = wiring.factory()
+        TransferActor actor = wiring.factory()
                 .start(
+                        group.host().actors(),
                         listener,
                         storage.directories().withActivationListener(listener.completion),
                         listener.closed,
-                        runnerWiring -> createRunner(runnerWiring, core, effect.content(), listener));
-        running.put(header.id(), new Run(runner, listener));
+                        actorWiring -> createActor(actorWiring, core, effect.content(), listener));
+        running.put(header.id(), new Run(actor, listener));
         handler.addToHistory(send != null);
         if (send != null && send.transfer().isRollbackIncludingSelf()) {
             applyRollbackLocally(send.transfer());
         }
     }
 
-    private TransferRunner createRunner(
-            TransferRunner.Wiring runnerWiring,
+    private TransferActor createActor(
+            TransferActor.Wiring actorWiring,
             TransferCore core,
             Optional<InlineContent> content,
             RunListener listener) {
@@ -311,13 +315,13 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         SourceContent file = send == null ? null : send.file();
         StreamedFile stream = send == null ? null : send.stream();
         if (file != null) {
-            return TransferRunner.send(runnerWiring, core, file);
+            return TransferActors.send(actorWiring, core, file);
         }
         if (stream != null) {
-            return TransferRunner.stream(runnerWiring, core, stream);
+            return TransferActors.stream(actorWiring, core, stream);
         }
-        return listener.handler.createRunner(new KindHandler.Start(
-                runnerWiring, core, content, listener.completion, listener.receptionEnded, listener.verification));
+        return listener.handler.createActor(new KindHandler.Start(
+                actorWiring, core, content, listener.completion, listener.receptionEnded, listener.verification));
     }
 
     private void applyRollbackLocally(OutgoingTransfer transfer) {
@@ -347,7 +351,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     private void setSendLimit(CoordinatorEffect.SetSendLimit effect) {
         Run run = running.get(effect.id());
         if (run != null) {
-            run.runner().limit(effect.bitsPerSecond());
+            run.actor().limit(effect.bitsPerSecond());
             history.recordLimit(effect.id(), effect.bitsPerSecond());
             patches.rateLimitChanged(effect.id(), effect.bitsPerSecond());
         }
@@ -369,11 +373,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             return;
         }
         run.listener().completion.offerEnded();
-        if (run.listener().handler.ended(effect)) {
-            run.runner().suspend(effect.reason());
-        } else {
-            run.runner().cancel(effect.reason());
-        }
+        run.actor().cancel(effect.reason(), run.listener().handler.ended(effect));
     }
 
     private void resultsChanged(TransferId id, Optional<TransferOutcome> outcome) {
@@ -381,7 +381,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         if (run != null && outcome.isPresent()) {
             // Take a snapshot now: the last results can arrive before the next periodic snapshot, and stale byte
             // counters would then be reported as final.
-            recordSnapshot(id, run.runner().snapshotWithCurrentCounts());
+            recordSnapshot(id, run.actor().snapshotWithCurrentCounts());
         }
         Sending send = sending.get(id);
         if (send == null) {
@@ -422,13 +422,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         onAllClosed = done;
         fetches.whenStarted(started -> started.close(localReason));
         localCloseReason = localReason;
-        for (Run run : running.values()) {
-            if (keepPartial) {
-                run.runner().suspend(peerReason);
-            } else {
-                run.runner().cancel(peerReason);
-            }
-        }
+        running.values().forEach(run -> run.actor().cancel(peerReason, keepPartial));
         sending.values().stream()
                 .filter(send -> !send.transfer().isDone())
                 .forEach(send -> send.transfer().fail(localReason));
@@ -441,7 +435,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
     }
 
-    /** Forwards the events of a runner from its event loop to the group's. */
+    /** Forwards the events of an actor from its event loop to the group's. */
     private final class RunListener implements TransferListener {
         private final KindHandler handler;
         private final TransferHeader header;
@@ -454,7 +448,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         private final Optional<TransferSignature> originalSignature;
         /** Completes with empty when this node has the file, or else with the reason for the failure. */
         private final CompletableFuture<Optional<String>> receptionEnded = new CompletableFuture<>();
-        /** Completes when the runner has released its resources. */
+        /** Completes when the actor has released its resources. */
         private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
         RunListener(TransferHeader header, KindHandler handler) {
@@ -501,16 +495,25 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
 
         @Override
-        public void accessRateMeasured(AccessRate rate) {
+        public void forward(TransferEffect.ForGroup effect) {
+            switch (effect) {
+                case TransferEffect.Measured(var rate) -> accessRateMeasured(rate);
+                case TransferEffect.SlotWanted(var request) ->
+                    wiring.tellCoordinatorLater((coordinator, now) -> coordinator.slotWanted(now, id, request));
+                case TransferEffect.LinksWanted _ ->
+                    wiring.tellCoordinatorLater((coordinator, now) -> coordinator.bulkLinksWanted(now, id));
+                case TransferEffect.PullPeersWanted _ ->
+                    wiring.tellCoordinatorLater((coordinator, now) -> coordinator.pullPeersWanted(now, id));
+                case TransferEffect.ParallelLinksWanted(var peer) ->
+                    wiring.tellCoordinatorLater((coordinator, now) -> coordinator.parallelLinksWanted(now, id, peer));
+            }
+        }
+
+        private void accessRateMeasured(AccessRate rate) {
             boolean wasCpuStarved = cpuWait.wasStarved();
             wiring.factory().smallFiles().recordRate(rate, wasCpuStarved);
             wiring.tellCoordinatorLater((coordinator, now) -> coordinator.ratesMeasured(now, id, rate, wasCpuStarved));
             group.runOnLoop(() -> patches.ratesMeasured(rate));
-        }
-
-        @Override
-        public void slotWanted(SiteSlot.Request request) {
-            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.slotWanted(now, id, request));
         }
 
         @Override
@@ -534,7 +537,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             completion.stateChanged(state, this::reportState);
             if (state instanceof MemberState.Failed && completion.isRepeat()) {
                 // This node received the transfer earlier, but now lacks the chunks that it must forward.
-                supplierLinksWanted();
+                forward(new TransferEffect.LinksWanted());
             }
             if (state.isFinal()) {
                 receptionEnded.complete(
@@ -594,21 +597,6 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         @Override
         public void linkNoLongerNeeded(NodeId peer) {
             wiring.tellCoordinatorLater((coordinator, now) -> coordinator.bulkLinkDone(now, id, peer));
-        }
-
-        @Override
-        public void supplierLinksWanted() {
-            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.bulkLinksWanted(now, id));
-        }
-
-        @Override
-        public void pullPeersWanted() {
-            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.pullPeersWanted(now, id));
-        }
-
-        @Override
-        public void parallelLinksWanted(NodeId peer) {
-            wiring.tellCoordinatorLater((coordinator, now) -> coordinator.parallelLinksWanted(now, id, peer));
         }
 
         @Override

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.files.transfers;
 
 import dev.banyan.overlay.engine.bulk.ContentSink;
-import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.TransferActor;
 import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
@@ -15,22 +15,22 @@ import java.util.concurrent.CompletableFuture;
 /** The steps of one transfer on this node that depend on its {@link TransferKind}. On the group's event loop only. */
 interface KindHandler {
     /**
-     * The inputs for creating a {@link TransferRunner}.
+     * The inputs for creating a {@link TransferActor}.
      *
      * @param content the whole file, if it arrived in the announcement
      * @param receptionEnded completes with empty when this node has the file, or else with the reason for the failure
      * @param verification empty unless this node requires a signature
      */
     record Start(
-            TransferRunner.Wiring wiring,
+            TransferActor.Wiring wiring,
             TransferCore core,
             Optional<InlineContent> content,
             ReceiveCompletion completion,
             CompletableFuture<Optional<String>> receptionEnded,
             Optional<SourcePolicy.Verification> verification) {}
 
-    /** Creates the runner of a transfer whose content this node does not have yet. */
-    TransferRunner createRunner(Start start);
+    /** Creates the actor of a transfer whose content this node does not have yet. */
+    TransferActor createActor(Start start);
 
     /** Whether a signed record, such as a deployment's, authorises the content, so the source need not sign it. */
     default boolean isAuthorisedByRecord() {
@@ -40,7 +40,7 @@ interface KindHandler {
     /** Adds the transfer to the history that operators see. */
     void addToHistory(boolean isSource);
 
-    /** Opens the sink from which clients read the content while it arrives. {@code closed} completes when the runner has closed. */
+    /** Opens the sink from which clients read the content while it arrives. {@code closed} completes when the actor has closed. */
     default ContentSink openSink(CompletableFuture<Void> closed) {
         return ContentSink.NONE;
     }

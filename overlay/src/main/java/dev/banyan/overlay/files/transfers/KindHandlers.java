@@ -2,7 +2,8 @@ package dev.banyan.overlay.files.transfers;
 
 import dev.banyan.overlay.base.platform.Scratch;
 import dev.banyan.overlay.engine.bulk.ContentSink;
-import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.TransferActor;
+import dev.banyan.overlay.engine.bulk.TransferActors;
 import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
@@ -43,10 +44,10 @@ record KindHandlers(
     /** For a node that a plan uses only as a relay. It stores nothing under a name, runs no hook, and does not list the transfer. */
     private record RelayHandler(TransferId id, SpoolSettings spool, TransferHistory history) implements KindHandler {
         @Override
-        public TransferRunner createRunner(Start start) {
+        public TransferActor createActor(Start start) {
             return start.core().header().bytesMin() > spool.bytesMax()
-                    ? TransferRunner.relayFromMemory(start.wiring(), start.core(), "it exceeds banyan.bulk.spool.limit")
-                    : TransferRunner.relayViaTemporaryFile(
+                    ? TransferActors.relayFromMemory(start.wiring(), start.core(), "it exceeds banyan.bulk.spool.limit")
+                    : TransferActors.relayViaTemporaryFile(
                             start.wiring(), start.core(), spool.directory().orElseGet(Scratch::directory));
         }
 
@@ -77,15 +78,15 @@ record KindHandlers(
         final Optional<Path> directory = isOwn ? Optional.empty() : storage.directory();
 
         @Override
-        public final TransferRunner createRunner(Start start) {
+        public final TransferActor createActor(Start start) {
             Optional<String> refusal = directory.flatMap(_ -> refusal());
             if (refusal.isPresent()) {
-                return TransferRunner.relayFromMemory(start.wiring(), start.core(), refusal.get());
+                return TransferActors.relayFromMemory(start.wiring(), start.core(), refusal.get());
             }
             String reason = isOwn ? "this node sent it before its restart" : ReceiveStorage.NO_DIRECTORY;
             return directory
                     .map(path -> receive(start, path))
-                    .orElseGet(() -> TransferRunner.relayFromMemory(start.wiring(), start.core(), reason));
+                    .orElseGet(() -> TransferActors.relayFromMemory(start.wiring(), start.core(), reason));
         }
 
         Optional<String> refusal() {
@@ -96,12 +97,12 @@ record KindHandlers(
             return header.fileName();
         }
 
-        TransferRunner receive(Start start, Path path) {
+        TransferActor receive(Start start, Path path) {
             return receiveAfter(CompletableFuture.completedFuture(null), start, path);
         }
 
-        final TransferRunner receiveAfter(CompletableFuture<Void> ready, Start start, Path path) {
-            return TransferRunner.receive(
+        final TransferActor receiveAfter(CompletableFuture<Void> ready, Start start, Path path) {
+            return TransferActors.receive(
                     start.wiring(),
                     start.core(),
                     path,
@@ -125,7 +126,7 @@ record KindHandlers(
     /** Commits the file at most once, and only if no later send of its name has been announced. */
     private final class FileHandler extends ReceiveDirectoryHandler {
         @Override
-        TransferRunner receive(Start start, Path path) {
+        TransferActor receive(Start start, Path path) {
             start.completion()
                     .setFileDelivery(storage.files().announced(wiring.group().name(), path, header));
             return super.receive(start, path);
@@ -154,9 +155,9 @@ record KindHandlers(
         }
 
         @Override
-        TransferRunner receive(Start start, Path path) {
+        TransferActor receive(Start start, Path path) {
             if (arrival.isEmpty()) {
-                return TransferRunner.relayFromMemory(
+                return TransferActors.relayFromMemory(
                         start.wiring(), start.core(), "this member has not requested that version");
             }
             start.completion().setRequiredContentId(arrival.get().contentId());
@@ -174,7 +175,7 @@ record KindHandlers(
     /** Applies a rollback, after obtaining its version from another member if necessary. */
     private final class RollbackHandler extends ReceiveDirectoryHandler {
         @Override
-        TransferRunner receive(Start start, Path path) {
+        TransferActor receive(Start start, Path path) {
             // A forged rollback must not make this member download anything.
             CompletableFuture<Boolean> isAuthentic = start.verification()
                     .map(check -> check.whenReady().thenApplyAsync(_ -> check.isRollbackAuthentic(), Callbacks.POOL))
@@ -201,8 +202,8 @@ record KindHandlers(
         }
 
         @Override
-        TransferRunner receive(Start start, Path path) {
-            return TransferRunner.dryRun(start.wiring(), start.core(), path);
+        TransferActor receive(Start start, Path path) {
+            return TransferActors.dryRun(start.wiring(), start.core(), path);
         }
 
         @Override
@@ -214,7 +215,7 @@ record KindHandlers(
     /** Handles a transfer that carries a patch, which is distributed like a download but bypasses the cache. */
     private final class PatchTransferHandler implements KindHandler {
         @Override
-        public TransferRunner createRunner(Start start) {
+        public TransferActor createActor(Start start) {
             return patches.receive(start.wiring(), start.core());
         }
 
@@ -236,8 +237,8 @@ record KindHandlers(
 
     private final class DownloadHandler implements KindHandler {
         @Override
-        public TransferRunner createRunner(Start start) {
-            return fetches.get().createRunner(start.wiring(), start.core());
+        public TransferActor createActor(Start start) {
+            return fetches.get().createActor(start.wiring(), start.core());
         }
 
         @Override

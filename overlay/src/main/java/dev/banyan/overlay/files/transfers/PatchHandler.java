@@ -2,7 +2,7 @@ package dev.banyan.overlay.files.transfers;
 
 import dev.banyan.overlay.engine.bulk.ContentSink;
 import dev.banyan.overlay.engine.bulk.PatchSupplier;
-import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.TransferActor;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
@@ -65,8 +65,8 @@ public interface PatchHandler {
     /** Returns the sink for the content of a transfer that carries a patch. */
     ContentSink openSink(TransferHeader header);
 
-    /** Creates the runner that receives and relays a transfer that carries a patch. */
-    TransferRunner receive(TransferRunner.Wiring runnerWiring, TransferCore core);
+    /** Creates the actor that receives and relays a transfer that carries a patch. */
+    TransferActor receive(TransferActor.Wiring actorWiring, TransferCore core);
 
     /** Called for every transfer whose rate limit changes. */
     void rateLimitChanged(TransferId id, long bitsPerSecond);

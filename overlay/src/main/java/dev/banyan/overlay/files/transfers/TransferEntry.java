@@ -20,7 +20,7 @@ import java.util.function.ToLongFunction;
  *
  * @param isSource whether this node is the source
  * @param directory the receive directory, if any; empty on the source, and for downloads, patches and supplies
- * @param snapshot the runner's latest snapshot; empty before the first
+ * @param snapshot the actor's latest snapshot; empty before the first
  * @param results the recipients' results, on the source; empty before the first
  * @param hook the result of this node's hook; empty if none runs for the file
  */

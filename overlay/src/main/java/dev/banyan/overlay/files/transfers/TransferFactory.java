@@ -4,8 +4,8 @@ import dev.banyan.overlay.base.BufferPools;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.engine.bulk.BulkSettings;
 import dev.banyan.overlay.engine.bulk.HotBudget;
+import dev.banyan.overlay.engine.bulk.TransferActor;
 import dev.banyan.overlay.engine.bulk.TransferListener;
-import dev.banyan.overlay.engine.bulk.TransferRunner;
 import dev.banyan.overlay.engine.bulk.disk.ChunkFile;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.engine.bulk.disk.DiskPool;
@@ -13,9 +13,12 @@ import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.net.actor.NodeActors;
+import dev.banyan.overlay.net.actor.RestartPolicy;
 import dev.banyan.overlay.net.link.LinkService;
 import dev.banyan.overlay.net.link.pacing.Pacer;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -26,12 +29,16 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates transfer runners from the resources that all groups of a node share, and tracks them until they have closed. Any thread. */
+/** Creates transfer actors from the resources that all groups of a node share, and tracks them until they have closed. Any thread. */
 public final class TransferFactory {
     private static final Logger LOG = LoggerFactory.getLogger(TransferFactory.class);
 
+    /** The back-offs total about three seconds, so an error that recurs does not keep the source waiting for long. */
+    private static final RestartPolicy RESTARTS =
+            new RestartPolicy(Duration.ofMillis(100), Duration.ofSeconds(2), 5, Duration.ofMinutes(1));
+
     /** A transfer that has not released all its resources. */
-    private record Running(TransferRunner runner, CompletableFuture<Void> closed) {}
+    private record Running(TransferActor actor, CompletableFuture<Void> closed) {}
 
     private final LinkService links;
     private final DiskPool disk;
@@ -75,13 +82,16 @@ public final class TransferFactory {
      *
      * @param closed a future that the listener completes in {@link TransferListener#ended}
      */
-    TransferRunner start(
+    TransferActor start(
+            NodeActors actors,
             TransferListener listener,
             DirectoryStore directories,
             CompletableFuture<Void> closed,
-            Function<TransferRunner.Wiring, TransferRunner> create) {
+            Function<TransferActor.Wiring, TransferActor> create) {
         EventLoop loop = links.nextFileLoop();
-        TransferRunner runner = create.apply(new TransferRunner.Wiring(
+        TransferActor actor = create.apply(new TransferActor.Wiring(
+                actors,
+                RESTARTS,
                 loop,
                 disk,
                 hotBudget,
@@ -89,16 +99,17 @@ public final class TransferFactory {
                 nanoClock,
                 links.newPacer(loop, 0),
                 sourceLimit,
+                crossSiteLimit,
                 BufferPools.FILES,
                 FileOpener.SYSTEM,
                 cleaner,
                 budget,
                 directories,
                 listener));
-        Running entry = new Running(runner, closed);
+        Running entry = new Running(actor, closed);
         running.add(entry);
         var _ = closed.thenRun(() -> running.remove(entry));
-        return runner;
+        return actor;
     }
 
     /** The current {@code banyan.bulk.source-limit}; 0 for no limit. */
@@ -119,10 +130,6 @@ public final class TransferFactory {
         return budget;
     }
 
-    Pacer crossSiteLimit() {
-        return crossSiteLimit;
-    }
-
     /**
      * Completes when each transfer of the same file that is ending has closed its partial copy, so that a new transfer
      * can resume that copy.
@@ -130,7 +137,7 @@ public final class TransferFactory {
     public CompletableFuture<Void> predecessorsClosed(TransferHeader header) {
         return CompletableFuture.allOf(running.stream()
                 .filter(entry ->
-                        entry.runner().isEnding() && entry.runner().header().isOfSameFile(header))
+                        entry.actor().isEnding() && entry.actor().header().isOfSameFile(header))
                 .map(Running::closed)
                 .toArray(CompletableFuture<?>[]::new));
     }
@@ -142,7 +149,7 @@ public final class TransferFactory {
      */
     public CompletableFuture<Void> abandonAll() {
         List<Running> all = List.copyOf(running);
-        all.forEach(entry -> entry.runner().suspend("the node has crashed"));
+        all.forEach(entry -> entry.actor().cancel("the node has crashed", true));
         return CompletableFuture.allOf(all.stream().map(Running::closed).toArray(CompletableFuture<?>[]::new));
     }
 

@@ -4,6 +4,8 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.engine.bulk.disk.DiskPool;
 import dev.banyan.overlay.engine.bulk.disk.DiskPoolSettings;
@@ -14,6 +16,7 @@ import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.net.link.pacing.Alarm;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -35,7 +38,7 @@ class ChunkWritesTest {
     private final DefaultEventLoop loop = new DefaultEventLoop();
     private final DiskPool pool = new DiskPool(new DiskPoolSettings(1, false, 1), "n");
     private final List<Object> told = new CopyOnWriteArrayList<>();
-    private final DiskQueue disk = new DiskQueue(pool, loop, told::add);
+    private final DiskQueue disk = new DiskQueue(pool, loop, TransferEvent.DiskTaskEnded::release);
     private final TransferHeader header = new TransferHeader(
             new TransferId("s", 1, 1),
             new NodeId("s", 1, "127.0.0.1:1"),
@@ -63,10 +66,13 @@ class ChunkWritesTest {
                 header,
                 TransferFile.copy(
                         header,
-                        directory,
-                        PartialCopyCleaner.NONE,
-                        DirectoryStore.NONE,
-                        FileOpener.SYSTEM,
+                        new TransferFile.Storage(
+                                directory,
+                                PartialCopyCleaner.NONE,
+                                DirectoryStore.NONE,
+                                FileOpener.SYSTEM,
+                                DiskBudget.withoutLimits(),
+                                CommitGuard.ALWAYS),
                         UnpooledByteBufAllocator.DEFAULT),
                 disk,
                 new ChunkMemory(new HotBudget(0), index -> false),
@@ -74,7 +80,7 @@ class ChunkWritesTest {
                 told::add,
                 told::add,
                 new ChunkWrites.BatchLimits(togetherBytes, withinNanos),
-                loop,
+                action -> new Alarm(loop, System::nanoTime, action),
                 System::nanoTime);
     }
 
@@ -113,7 +119,10 @@ class ChunkWritesTest {
         ChunkWrites writes = writes(4 * CHUNK_BYTES, LONG);
         add(writes, 0, false);
         add(writes, 2, false);
-        loop.execute(() -> writes.close(() -> told.add("end")));
+        loop.execute(() -> {
+            writes.close();
+            writes.whenWritten(() -> told.add("end"));
+        });
         awaitTold(0, 2, "end");
     }
 

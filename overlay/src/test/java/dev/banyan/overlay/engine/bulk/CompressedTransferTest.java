@@ -88,7 +88,7 @@ class CompressedTransferTest extends TransferNodes {
         TransferNode source = node("source", "auto");
         TransferNode leaf = node("leaf", "auto");
         TransferHeader header = source.send(file(FILE_BYTES / 3), CHUNK_BYTES);
-        source.runner().limit(100_000_000);
+        source.actor().limit(100_000_000);
         leaf.receive(header, source);
         assertThat(wireBytes(leaf)).isLessThan(FILE_BYTES * 3 / 4);
     }

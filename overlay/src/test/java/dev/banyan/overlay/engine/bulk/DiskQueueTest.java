@@ -20,7 +20,16 @@ class DiskQueueTest {
     private final DefaultEventLoop loop = new DefaultEventLoop();
     private final DiskPool pool = new DiskPool(new DiskPoolSettings(1, false, 1), "n");
     private final List<Object> told = new CopyOnWriteArrayList<>();
-    private final DiskQueue queue = new DiskQueue(pool, loop, told::add);
+    private final DiskQueue queue = new DiskQueue(
+            pool,
+            loop,
+            ended -> loop.execute(() -> {
+                try {
+                    ended.queue().complete(ended.callback());
+                } catch (RuntimeException e) {
+                    told.add(e);
+                }
+            }));
 
     @AfterEach
     void stop() {

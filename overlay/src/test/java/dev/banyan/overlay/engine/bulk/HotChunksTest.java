@@ -37,7 +37,9 @@ class HotChunksTest {
         owed.remove(1);
         put(hot, 4, 100);
         assertThat(hot.get(1)).isNull();
-        assertThat(hot.heldBytes()).as("2 is owed and stands before the others").isEqualTo(300);
+        assertThat(budget.usedBytes())
+                .as("2 is owed and stands before the others")
+                .isEqualTo(300);
         owed.clear();
         hot.trim();
         assertThat(budget.usedBytes()).isZero();
@@ -54,13 +56,13 @@ class HotChunksTest {
                 .as("no room until the other shrinks to its share")
                 .isNull();
         one.trim();
-        assertThat(one.heldBytes()).isEqualTo(400);
+        assertThat(budget.usedBytes()).isEqualTo(400);
         put(two, 1, 400);
         assertThat(two.get(1)).isNotNull();
         assertThat(budget.usedBytes()).isEqualTo(800);
         one.close();
         put(two, 2, 400);
-        assertThat(two.heldBytes()).isEqualTo(800);
+        assertThat(budget.usedBytes()).isEqualTo(800);
         two.close();
         assertThat(budget.usedBytes()).isZero();
     }

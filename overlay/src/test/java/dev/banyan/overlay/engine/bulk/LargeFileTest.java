@@ -98,9 +98,9 @@ class LargeFileTest extends TransferNodes {
                     }
                 });
 
-        await().until(() -> member.snapshot().state().isFinal());
+        await().until(() -> member.state().isFinal());
 
-        assertThat(member.snapshot().state()).isInstanceOf(MemberState.Failed.class);
+        assertThat(member.state()).isInstanceOf(MemberState.Failed.class);
         assertThat(member.file()).doesNotExist();
     }
 
@@ -120,9 +120,9 @@ class LargeFileTest extends TransferNodes {
                     }
                 });
 
-        await().until(() -> member.snapshot().state().isFinal());
+        await().until(() -> member.state().isFinal());
 
-        assertThat(member.snapshot().state())
+        assertThat(member.state())
                 .isInstanceOfSatisfying(
                         MemberState.Failed.class,
                         failed -> assertThat(failed.reason()).contains("Input/output error"));

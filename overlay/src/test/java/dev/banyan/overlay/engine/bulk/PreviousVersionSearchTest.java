@@ -80,14 +80,14 @@ class PreviousVersionSearchTest extends TransferNodes {
         TransferNode member = nodeThatHas("member", replaced(10, 1, 5));
         TransferHeader header = source.send(original, CHUNK_BYTES);
         // Holds back the relay's chunks while the member searches its disk.
-        source.runner().limit(500_000);
+        source.actor().limit(500_000);
         relay.receive(header, source);
         member.receive(header, relay);
         receivesWithAtMost(member, 1);
         assertThat(relay.isVerified())
                 .as("the digests came long before its chunks")
                 .isFalse();
-        source.runner().limit(0);
+        source.actor().limit(0);
         receivesWithAtMost(relay, FILE_BYTES / CHUNK_BYTES + 2);
     }
 

@@ -110,10 +110,10 @@ class StandingCopyTest extends TransferNodes {
         System.arraycopy(half, 0, edited, half.length, half.length);
         has(edited);
         TransferHeader header = source.send(original, CHUNK_BYTES);
-        source.runner().limit(1_000_000);
+        source.actor().limit(1_000_000);
         member.receive(header, source);
         await().until(() -> member.snapshot().stats().receivedBytes() > 0);
-        member.runner().cancel("ended by its source");
+        member.actor().cancel("ended by its source", false);
         await().until(member.ended::isDone);
 
         assertThat(Files.readAllBytes(member.directory.resolve("file"))).isEqualTo(edited);

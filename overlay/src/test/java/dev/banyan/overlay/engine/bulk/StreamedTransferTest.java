@@ -86,7 +86,7 @@ class StreamedTransferTest extends TransferNodes {
         TransferNode first = receiver("first", source);
         append(0, 50 * CHUNK_BYTES);
         awaitBytes(first, 50 * CHUNK_BYTES);
-        first.runner().suspend("the node stops");
+        first.actor().cancel("the node stops", true);
         first.ended.get(SOON.toSeconds(), TimeUnit.SECONDS);
         append(50 * CHUNK_BYTES, 90 * CHUNK_BYTES);
 
@@ -110,7 +110,7 @@ class StreamedTransferTest extends TransferNodes {
         TransferNode first = receiver("first", source);
         append(0, 100 * CHUNK_BYTES);
         awaitBytes(first, 100 * CHUNK_BYTES);
-        first.runner().suspend("another is sent");
+        first.actor().cancel("another is sent", true);
         first.ended.get(SOON.toSeconds(), TimeUnit.SECONDS);
 
         TransferNode sender = node("source");
@@ -162,7 +162,7 @@ class StreamedTransferTest extends TransferNodes {
         await().until(() ->
                 source.states.stream().anyMatch(state -> state.equals(new MemberState.Failed("the producer is gone"))));
         // As the directory has it end there.
-        first.runner().cancel("the source failed: the producer is gone");
+        first.actor().cancel("the source failed: the producer is gone", false);
         first.ended.get(SOON.toSeconds(), TimeUnit.SECONDS);
         assertThat(names(first.directory)).isEmpty();
     }

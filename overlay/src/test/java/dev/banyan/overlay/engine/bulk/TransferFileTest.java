@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.base.platform.FileModes;
 import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
@@ -71,10 +73,13 @@ class TransferFileTest {
         }
         copy = TransferFile.copy(
                 header,
-                Files.createDirectory(root.resolve("in")),
-                PartialCopyCleaner.NONE,
-                DirectoryStore.NONE,
-                FileOpener.SYSTEM,
+                new TransferFile.Storage(
+                        Files.createDirectory(root.resolve("in")),
+                        PartialCopyCleaner.NONE,
+                        DirectoryStore.NONE,
+                        FileOpener.SYSTEM,
+                        DiskBudget.withoutLimits(),
+                        CommitGuard.ALWAYS),
                 allocator);
         for (int index = header.chunkCount() - 1; index >= 0; index--) {
             ByteBuf frame = source.read(index);
@@ -135,10 +140,13 @@ class TransferFileTest {
     void aChunkThatWasWrittenWithoutAChecksumIsReadBackToo() throws IOException {
         TransferFile direct = TransferFile.copy(
                 header,
-                Files.createDirectory(root.resolve("direct")),
-                PartialCopyCleaner.NONE,
-                DirectoryStore.NONE,
-                FileOpener.SYSTEM,
+                new TransferFile.Storage(
+                        Files.createDirectory(root.resolve("direct")),
+                        PartialCopyCleaner.NONE,
+                        DirectoryStore.NONE,
+                        FileOpener.SYSTEM,
+                        DiskBudget.withoutLimits(),
+                        CommitGuard.ALWAYS),
                 allocator);
         direct.open().write(0, Unpooled.wrappedBuffer(Files.readAllBytes(original)));
         direct.verifyCopy(pages);
@@ -170,7 +178,15 @@ class TransferFileTest {
         from.close();
         Path directory = Files.createDirectory(root.resolve("large"));
         TransferFile to = TransferFile.copy(
-                large, directory, PartialCopyCleaner.NONE, DirectoryStore.NONE, FileOpener.SYSTEM, allocator);
+                large,
+                new TransferFile.Storage(
+                        directory,
+                        PartialCopyCleaner.NONE,
+                        DirectoryStore.NONE,
+                        FileOpener.SYSTEM,
+                        DiskBudget.withoutLimits(),
+                        CommitGuard.ALWAYS),
+                allocator);
         ByteBuf chunk = Unpooled.wrappedBuffer(new byte[chunkBytes]);
         to.storeContent(18, chunk, () -> digests.digests(0));
         try (Stream<Path> files = Files.list(directory)) {

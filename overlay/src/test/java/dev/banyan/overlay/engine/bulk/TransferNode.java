@@ -2,6 +2,7 @@ package dev.banyan.overlay.engine.bulk;
 
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -16,17 +17,18 @@ import dev.banyan.overlay.engine.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.engine.bulk.disk.ScratchFile;
 import dev.banyan.overlay.engine.bulk.disk.SourceFile;
 import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
-import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.engine.bulk.transfer.TransferStats;
+import dev.banyan.overlay.net.actor.NodeActors;
+import dev.banyan.overlay.net.actor.RestartPolicy;
 import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkEnd;
 import dev.banyan.overlay.net.link.LinkListener;
@@ -39,6 +41,7 @@ import dev.banyan.overlay.net.link.handshake.Identity;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -49,10 +52,15 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.SpawnProtocol;
 import org.jspecify.annotations.Nullable;
 
 /** One node of a test: real links on loopback, real files, one transfer. */
@@ -65,6 +73,11 @@ final class TransferNode implements TransferListener {
             }
             """).withFallback(ConfigFactory.load());
 
+    private static final NodeActors ACTORS = new NodeActors(ActorSystem.create(
+            SpawnProtocol.create(),
+            "transfers",
+            ConfigFactory.parseString("pekko { daemonic = on, log-dead-letters = off, actor.provider = local }")));
+
     private static final String GROUP = "g";
     private static final TransferStats NO_STATS = new TransferStats(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
@@ -75,7 +88,12 @@ final class TransferNode implements TransferListener {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
     final List<MemberState> states = new CopyOnWriteArrayList<>();
     final List<String> ends = new CopyOnWriteArrayList<>();
+    final List<TransferEffect> forwarded = new CopyOnWriteArrayList<>();
+    final AtomicInteger commitCount = new AtomicInteger();
+    final AtomicInteger digestCount = new AtomicInteger();
     volatile boolean throwsOnLinks;
+    volatile Runnable duringCommit = () -> {};
+    RestartPolicy restarts = new RestartPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 3, Duration.ofHours(1));
     private final Config config;
     private final EventLoop loop;
     private final DiskPool disk;
@@ -83,7 +101,7 @@ final class TransferNode implements TransferListener {
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     private volatile @Nullable TransferSnapshot snapshot;
     private volatile @Nullable TransferSnapshot snapshotAtEnd;
-    private volatile @Nullable TransferRunner runner;
+    private volatile @Nullable TransferActor actor;
 
     TransferNode(String name, Config config, Path root, EmulatedNetwork emulation) throws IOException {
         this.id = new NodeId(name, 1, "127.0.0.1:1");
@@ -97,7 +115,8 @@ final class TransferNode implements TransferListener {
                 LinkSettings.from(Section.at(config, "banyan.link")),
                 new Identity("c", id),
                 Optional.empty(),
-                offered -> offered.accept(runner().linkListener(offered.hello().from(), LinkRole.CHILD)),
+                offered ->
+                        offered.accept(actor().linkListener(offered.hello().from(), LinkRole.CHILD, Optional.empty())),
                 emulation,
                 System::nanoTime));
         this.loop = links.nextFileLoop();
@@ -120,7 +139,7 @@ final class TransferNode implements TransferListener {
                 1,
                 RecipientSet.ALL,
                 TransferKind.File.UNORDERED);
-        runner = TransferRunner.send(wiring(FileOpener.SYSTEM), TransferCore.source(header, coreSettings()), source);
+        actor = TransferActors.send(wiring(FileOpener.SYSTEM), TransferCore.source(header, coreSettings()), source);
         return header;
     }
 
@@ -143,7 +162,7 @@ final class TransferNode implements TransferListener {
                 1,
                 RecipientSet.ALL,
                 new TransferKind.Piped(mostBytes, 0));
-        runner = TransferRunner.stream(wiring(FileOpener.SYSTEM), TransferCore.source(header, coreSettings()), file);
+        actor = TransferActors.stream(wiring(FileOpener.SYSTEM), TransferCore.source(header, coreSettings()), file);
         return new Streamed(file, header);
     }
 
@@ -155,7 +174,7 @@ final class TransferNode implements TransferListener {
 
     void receive(
             TransferHeader header, Path into, NodeId learntFrom, Optional<InlineContent> content, FileOpener opener) {
-        runner = TransferRunner.receive(
+        actor = TransferActors.receive(
                 wiring(opener),
                 TransferCore.recovering(header, coreSettings(), Optional.of(learntFrom), 1),
                 into,
@@ -172,14 +191,62 @@ final class TransferNode implements TransferListener {
         dial(parent);
     }
 
+    /** Starts any kind of recipient. */
+    void start(
+            TransferHeader header,
+            TransferNode parent,
+            BiFunction<TransferActor.Wiring, TransferCore, TransferActor> spawn) {
+        actor = spawn.apply(
+                wiring(FileOpener.SYSTEM), TransferCore.recovering(header, coreSettings(), Optional.of(parent.id), 1));
+        dial(parent);
+    }
+
+    /** Starts any kind of source. */
+    void start(TransferHeader header, BiFunction<TransferActor.Wiring, TransferCore, TransferActor> spawn) {
+        actor = spawn.apply(wiring(FileOpener.SYSTEM), TransferCore.source(header, coreSettings()));
+    }
+
+    /** Throws an exception in the actor, and returns the run that has ended as a result. */
+    TransferRun fail() {
+        TransferRun failed = actor().run();
+        actor().tell(new TransferEvent.TaskDue(() -> {
+            throw new IllegalStateException("a fault made by this test");
+        }));
+        await().until(() -> onLoop(failed::isOver));
+        return failed;
+    }
+
+    void awaitRunAfter(TransferRun failed) {
+        await().until(() -> !actor().run().equals(failed));
+    }
+
+    void restart() {
+        awaitRunAfter(fail());
+    }
+
+    <T> T onLoop(Callable<T> query) throws Exception {
+        return loop.submit(query).get(SOON.toSeconds(), TimeUnit.SECONDS);
+    }
+
     /** Opens the bulk link to a parent in the tree. */
     void dial(TransferNode parent) {
+        dial(parent, Optional.empty());
+    }
+
+    void dial(TransferNode parent, Optional<Site> remoteSite) {
         links.dial(
                 parent.links.boundAddress(),
                 parent.id,
                 GROUP,
-                new LinkKind.Bulk(runner().header().id().toString()),
-                runner().linkListener(parent.id, LinkRole.PARENT));
+                new LinkKind.Bulk(actor().header().id().toString()),
+                actor().linkListener(parent.id, LinkRole.PARENT, remoteSite));
+    }
+
+    /** Dials a parent as the coordinator does: only once the earlier link to it has closed. */
+    void redial(TransferNode parent) {
+        await().until(() -> onLoop(() ->
+                actor().run().links.all().stream().noneMatch(port -> port.peer().equals(parent.id))));
+        dial(parent);
     }
 
     /** Opens a link without a transfer behind it, does something on it and waits for its end. */
@@ -210,8 +277,8 @@ final class TransferNode implements TransferListener {
         return end.get(SOON.toSeconds(), TimeUnit.SECONDS);
     }
 
-    TransferRunner runner() {
-        TransferRunner present = runner;
+    TransferActor actor() {
+        TransferActor present = actor;
         if (present == null) {
             throw new IllegalStateException(id + " has no transfer yet");
         }
@@ -220,15 +287,12 @@ final class TransferNode implements TransferListener {
 
     TransferSnapshot snapshot() {
         TransferSnapshot latest = snapshot;
-        return latest == null
-                ? new TransferMeter(new TransferSavings())
-                        .snapshot(0, new MemberState.Waiting(), 0, false, NO_STATS, 0, 0)
-                : latest;
+        return latest == null ? new TransferMeter().snapshot(0, 0, false, NO_STATS, 0) : latest;
     }
 
     /** The statistics with all bytes sent so far, as a transfer's result has them. {@link #snapshot} is periodic, and can lack the last chunks. */
     TransferSnapshot recount() {
-        return runner().snapshotWithCurrentCounts();
+        return actor().snapshotWithCurrentCounts();
     }
 
     /** What was known when the file was whole, or could not become so. */
@@ -236,12 +300,16 @@ final class TransferNode implements TransferListener {
         return Objects.requireNonNull(snapshotAtEnd, "not told before the end");
     }
 
+    MemberState state() {
+        return states.isEmpty() ? new MemberState.Waiting() : states.getLast();
+    }
+
     boolean isVerified() {
         return states.stream().anyMatch(MemberState.Verified.class::isInstance);
     }
 
     Path file() {
-        return directory.resolve(runner().header().fileName());
+        return directory.resolve(actor().header().fileName());
     }
 
     /** Memory in which chunks read from the file lie now. */
@@ -256,9 +324,9 @@ final class TransferNode implements TransferListener {
 
     /** Ends everything and checks that all is given back. */
     void stop() throws Exception {
-        TransferRunner present = runner;
+        TransferActor present = actor;
         if (present != null) {
-            present.cancel("the test is over");
+            present.cancel("the test is over", false);
             ended.get(SOON.toSeconds(), TimeUnit.SECONDS);
             assertThat(hot.usedBytes()).as("hot bytes of %s", id).isZero();
         }
@@ -280,14 +348,17 @@ final class TransferNode implements TransferListener {
                 TransferSettings.from(Section.at(config, "banyan.bulk")), "requestTimeout", Duration.ofMinutes(1));
     }
 
-    private TransferRunner.Wiring wiring(FileOpener opener) {
+    private TransferActor.Wiring wiring(FileOpener opener) {
         Section bulk = Section.at(config, "banyan.bulk");
-        return new TransferRunner.Wiring(
+        return new TransferActor.Wiring(
+                ACTORS,
+                restarts,
                 loop,
                 disk,
                 hot,
                 BulkSettings.from(bulk),
                 System::nanoTime,
+                links.newPacer(links.nextFileLoop(), 0),
                 links.newPacer(links.nextFileLoop(), 0),
                 links.newPacer(links.nextFileLoop(), 0),
                 allocator,
@@ -299,11 +370,8 @@ final class TransferNode implements TransferListener {
     }
 
     @Override
-    public void slotWanted(SiteSlot.Request request) {}
-
-    @Override
-    public void accessRateMeasured(AccessRate rate) {
-        // Nobody plans here.
+    public void forward(TransferEffect.ForGroup effect) {
+        forwarded.add(effect);
     }
 
     @Override
@@ -326,11 +394,6 @@ final class TransferNode implements TransferListener {
     }
 
     @Override
-    public void supplierLinksWanted() {
-        // The tests dial what there is to dial.
-    }
-
-    @Override
     public void linkOpened(NodeId peer) {
         if (throwsOnLinks) {
             throw new IllegalStateException("a fault made by this test");
@@ -340,6 +403,17 @@ final class TransferNode implements TransferListener {
     @Override
     public void linkClosed(NodeId peer, LinkEnd end, boolean wasOpen) {
         ends.add(peer.name() + ": " + end.reason() + ": " + end.cause());
+    }
+
+    @Override
+    public void beforeCommit(Path target, Path currentPath, boolean alreadyStored) {
+        commitCount.incrementAndGet();
+        duringCommit.run();
+    }
+
+    @Override
+    public void contentDigestKnown(TransferHeader finalHeader, byte[] digest) {
+        digestCount.incrementAndGet();
     }
 
     @Override

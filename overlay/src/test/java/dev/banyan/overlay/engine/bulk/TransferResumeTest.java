@@ -53,7 +53,7 @@ class TransferResumeTest extends TransferNodes {
         StuckDisk stuck = new StuckDisk(FILE_BYTES / 2);
         first.receive(header, source, stuck);
         awaitReceived(first, FILE_BYTES / 4);
-        first.runner().suspend("the node stops");
+        first.actor().cancel("the node stops", true);
         stuck.release();
         await().until(first.ended::isDone);
         assertThat(first.isVerified()).isFalse();
@@ -111,9 +111,9 @@ class TransferResumeTest extends TransferNodes {
         long right = (long) rightChunks(again) * CHUNK_BYTES;
         TransferNode sender = sendAgainSlowly(again);
         TransferNode child = node("child");
-        child.receive(again.runner().header(), again);
+        child.receive(again.actor().header(), again);
         awaitReceived(child, right - 1);
-        sender.runner().limit(0);
+        sender.actor().limit(0);
         awaitVerified(again, child);
 
         assertSameContent(again.file(), original);
@@ -134,7 +134,7 @@ class TransferResumeTest extends TransferNodes {
         long right = (long) rightChunks(again) * CHUNK_BYTES;
         TransferNode sender = sendAgainSlowly(again);
         awaitReceived(again, right - 1);
-        sender.runner().limit(0);
+        sender.actor().limit(0);
         awaitVerified(again);
 
         assertSameContent(again.file(), original);
@@ -147,12 +147,12 @@ class TransferResumeTest extends TransferNodes {
         long right = (long) rightChunks(again) * CHUNK_BYTES;
         sendAgainSlowly(again);
         awaitReceived(again, right - 1);
-        again.runner().suspend("the node stops");
+        again.actor().cancel("the node stops", true);
         await().until(again.ended::isDone);
         TransferNode next = node("next");
         copyLeft(again, next);
 
-        next.receive(again.runner().header(), next.directory, source.id, FileOpener.SYSTEM);
+        next.receive(again.actor().header(), next.directory, source.id, FileOpener.SYSTEM);
         awaitReceived(next, right - 1);
         assertThat(next.snapshot().links()).isZero();
     }
@@ -161,7 +161,7 @@ class TransferResumeTest extends TransferNodes {
     private TransferNode sendAgainSlowly(TransferNode to) throws IOException {
         TransferNode sender = node("source");
         TransferHeader anew = sender.send(original, CHUNK_BYTES, 2);
-        sender.runner().limit(1_000_000);
+        sender.actor().limit(1_000_000);
         to.receive(anew, sender);
         return sender;
     }
@@ -265,7 +265,7 @@ class TransferResumeTest extends TransferNodes {
         TransferNode again = restarted();
         again.receive(header, again.directory, source.id, stuck);
         await().until(() -> stuck.reading.get() == 1);
-        again.runner().cancel("ended by its source");
+        again.actor().cancel("ended by its source", false);
         await().until(() -> names(again.directory).isEmpty());
         stuck.released.countDown();
         await().until(again.ended::isDone);
@@ -283,7 +283,7 @@ class TransferResumeTest extends TransferNodes {
         awaitReceived(again, FILE_BYTES / 4);
         assertThat(again.snapshot().resumedBytes()).isZero();
         assertThat(names(again.directory)).singleElement().asString().endsWith(".part");
-        again.runner().suspend("the node stops");
+        again.actor().cancel("the node stops", true);
         stuck.release();
         await().until(again.ended::isDone);
         assertThat(names(again.directory)).isEmpty();

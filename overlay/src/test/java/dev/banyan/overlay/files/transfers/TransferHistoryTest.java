@@ -52,20 +52,16 @@ class TransferHistoryTest {
     private static TransferSnapshot verified(long bytes) {
         TransferStats stats = new TransferStats(0, 400, 30, 0, 2, 0, 0, 0, 0);
         return new TransferSnapshot(
-                new MemberState.Receiving(bytes),
                 1 << 20,
                 false,
                 bytes,
                 3,
                 50,
-                0,
                 70,
-                0,
                 Map.of(),
                 stats,
                 0,
                 4,
-                0,
                 Duration.ZERO,
                 Map.of(),
                 Map.of(),

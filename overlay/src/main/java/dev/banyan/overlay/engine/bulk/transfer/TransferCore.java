@@ -46,10 +46,16 @@ public final class TransferCore {
     private final CompletedLinkCloser linkCloser;
     private final HoldBack holdBack;
     private final LocalCopy copy;
+    private final TransferHeader announcedHeader;
+    private final Optional<NodeId> learntFrom;
+    private int recipients;
+    private long crossSiteLimitBitsPerSecond;
     private boolean batching;
 
     private TransferCore(
             TransferHeader header, TransferSettings settings, boolean isSource, Optional<NodeId> learntFrom) {
+        this.announcedHeader = header;
+        this.learntFrom = learntFrom;
         state = new TransferState(header, settings, isSource);
         frames = new BulkFrameHandler(state);
         upstreams = new UpstreamChoice(state, learntFrom);
@@ -84,6 +90,7 @@ public final class TransferCore {
     public static TransferCore recovering(
             TransferHeader header, TransferSettings settings, Optional<NodeId> learntFrom, int recipients) {
         TransferCore core = new TransferCore(header, settings, false, learntFrom);
+        core.recipients = recipients;
         core.upstreams.setGracePeriodsForRecipients(recipients);
         core.state.recovering = true;
         return core;
@@ -93,6 +100,7 @@ public final class TransferCore {
      * Sets the initial {@linkplain #setCrossSiteLimit cross-site limit} before the first input, and returns this core.
      */
     public TransferCore withCrossSiteLimit(long bitsPerSecond) {
+        crossSiteLimitBitsPerSecond = bitsPerSecond;
         state.inboundAllowance.setLimit(bitsPerSecond);
         state.outboundAllowance.setLimit(bitsPerSecond);
         return this;
@@ -103,6 +111,20 @@ public final class TransferCore {
         state.canRelay = self.slots() > 0 && self.id().isDialable();
         state.salt = self.id().digest() * 0x9E3779B97F4A7C15L | 1;
         return this;
+    }
+
+    /**
+     * Creates the core that replaces this one after an internal error. It has the same parameters and continues the
+     * counters, but knows no link, plan or chunk.
+     */
+    public TransferCore successor() {
+        TransferCore next = state.isSource
+                ? source(announcedHeader, state.settings)
+                : recovering(announcedHeader, state.settings, learntFrom, recipients);
+        next.state.canRelay = state.canRelay;
+        next.state.salt = state.salt;
+        next.state.counters = state.counters;
+        return next.withCrossSiteLimit(crossSiteLimitBitsPerSecond);
     }
 
     // ---- queries
@@ -529,8 +551,8 @@ public final class TransferCore {
     }
 
     /**
-     * Source only: reports the end of piped input. If the last chunk is short, call this before {@link #pageReady} for
-     * its page.
+     * Reports the end of piped input, on the source or to a {@link #successor}. If the last chunk is short, call this
+     * before {@link #pageReady} for its page, or before {@link #recovered}.
      *
      * @throws IllegalArgumentException if the end contradicts the header or earlier input
      */

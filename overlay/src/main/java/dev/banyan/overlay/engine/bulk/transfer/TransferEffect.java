@@ -9,6 +9,9 @@ import dev.banyan.tree.protocol.NodeId;
  * bytes of a received page or chunk.
  */
 public sealed interface TransferEffect {
+    /** An effect that the shell passes on to the group's coordinator. */
+    sealed interface ForGroup extends TransferEffect {}
+
     record SendFrame(int link, BulkFrame frame) implements TransferEffect {}
 
     /** Sends a digest page that this node holds. On each link, a page precedes the first of its chunks. */
@@ -71,7 +74,7 @@ public sealed interface TransferEffect {
      * Requests links to peers that can supply chunks, because this pure relay lacks chunks for its downstream peers.
      * The relay might have closed its earlier links after {@link LinkDone}, or never have opened any.
      */
-    record LinksWanted() implements TransferEffect {}
+    record LinksWanted() implements ForGroup {}
 
     /**
      * Reports this node's progress or result to the shell's listener. Progress is reported at most once per {@code
@@ -80,16 +83,16 @@ public sealed interface TransferEffect {
     record Progressed(MemberState state) implements TransferEffect {}
 
     /** Reports this node's data rates over the last window of at least a second, if it sent or received any data. */
-    record Measured(AccessRate rate) implements TransferEffect {}
+    record Measured(AccessRate rate) implements ForGroup {}
 
     /** Requests a slot under the cross-site limit. The shell responds with {@link TransferCore#slotGranted}. */
-    record SlotWanted(SiteSlot.Request request) implements TransferEffect {}
+    record SlotWanted(SiteSlot.Request request) implements ForGroup {}
 
     /** Requests links to more members, because this node has begun to pull. It is emitted at most once. */
-    record PullPeersWanted() implements TransferEffect {}
+    record PullPeersWanted() implements ForGroup {}
 
     /** Dials {@link ParallelLinks} to a peer to which one link is already open; at most once for each peer. */
-    record ParallelLinksWanted(NodeId peer) implements TransferEffect {}
+    record ParallelLinksWanted(NodeId peer) implements ForGroup {}
 
     /**
      * Asks the shell why a link has unsent chunks. If the chunks are waiting for the network or for a rate limit, and

@@ -48,7 +48,7 @@ final class TransferState {
     /** The chunks to request again after a corrupt copy or a failed request, each with the link that failed. */
     final TreeMap<Integer, Integer> chunksToRetry = new TreeMap<>();
 
-    final Counters counters = new Counters();
+    Counters counters = new Counters();
     private final Effects<TransferEffect> effects = new Effects<>();
 
     /** The one link that pushes the chunks of each stripe; null where there is none. */

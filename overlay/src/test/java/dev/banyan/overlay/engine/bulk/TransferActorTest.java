@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
-class TransferRunnerTest extends TransferNodes {
+class TransferActorTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int FILE_BYTES = 5 * 1024 * 1024 + 7;
 
@@ -228,9 +228,9 @@ class TransferRunnerTest extends TransferNodes {
         rotten.receive(
                 header, rotten.directory, source.id, RottenDisk.flippingBitAt(100L * CHUNK_BYTES + 77, () -> true));
         rotten.dial(source);
-        await().until(() -> rotten.snapshot().state().isFinal());
+        await().until(() -> rotten.state().isFinal());
 
-        assertThat(rotten.snapshot().state())
+        assertThat(rotten.state())
                 .isInstanceOfSatisfying(
                         MemberState.Failed.class,
                         failed -> assertThat(failed.reason()).contains("was corrupted", "check the disk"));
@@ -389,13 +389,20 @@ class TransferRunnerTest extends TransferNodes {
     }
 
     @Test
-    void anInternalFaultEndsTheTransferAtThatNodeOnly() throws Exception {
+    void aRecurringInternalFaultEndsTheTransferAtThatNodeOnly() throws Exception {
         Path original = file(FILE_BYTES);
         TransferNode source = node("source");
         TransferHeader header = source.send(original, CHUNK_BYTES);
         TransferNode faulty = node("faulty");
         faulty.throwsOnLinks = true;
         faulty.receive(header, source);
+        for (int restart = 0; restart < faulty.restarts.restartsMax(); restart++) {
+            int closedLinks = restart + 1;
+            await().until(() -> faulty.ends.size() == closedLinks
+                    && faulty.onLoop(() -> !faulty.actor().run().isOver()));
+            assertThat(faulty.states).isEmpty();
+            faulty.dial(source);
+        }
         await().until(faulty.ended::isDone);
         assertThat(faulty.states)
                 .singleElement()
@@ -416,7 +423,7 @@ class TransferRunnerTest extends TransferNodes {
         StuckDisk stuck = new StuckDisk(FILE_BYTES / 2);
         TransferNode leaf = receiver("leaf", header, source, stuck);
         await().until(() -> leaf.snapshot().verifiedChunks() > 10);
-        leaf.runner().cancel("no longer wanted");
+        leaf.actor().cancel("no longer wanted", false);
         stuck.release();
         await().until(leaf.ended::isDone);
         assertThat(names(leaf.directory)).isEmpty();
