@@ -7,16 +7,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigRenderOptions;
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.MemberResult;
 import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.node.Nodes;
 import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.server.admin.json.TransferReport;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -33,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
@@ -65,14 +70,11 @@ class DownedNodeTest {
         byte[] content = new byte[FILE_BYTES];
         new Random(1).nextBytes(content);
         Path file = Files.write(directory.resolve("payload.bin"), content);
-        try (OverlayNode root = (OverlayNode) Overlay.start(Nodes.settings("root")
-                        .with("banyan.tree.root-preference", 100)
-                        .with("banyan.tree.fan-out", 1)
-                        .with("banyan.pekko.cluster.failure-detector.heartbeat-interval", "500 ms")
-                        .with("banyan.pekko.cluster.failure-detector.acceptable-heartbeat-pause", "2 s"));
-                TopicNode relay = standalone("relay", root);
-                TopicNode leaf = standalone("leaf", root)) {
-            Group group = Nodes.joined("root", root.join(root.settings().mainGroup()));
+        try (OverlayNode root = startRoot();
+                TopicNode relay = startStandalone("relay", root);
+                TopicNode leaf = startStandalone("leaf", root)) {
+            Group group = root.member(root.settings().mainGroup());
+            assertThat(leaf.client().status().place().parent()).contains("relay");
             ConsoleSession console = ConsoleSession.logIn(relay);
             Iterator<JsonNode> stateChanges = events(relay, console.request("/v1/state/load/changes"));
             Iterator<JsonNode> inbound = subscribe(relay, "inbound");
@@ -107,6 +109,8 @@ class DownedNodeTest {
             traffic.run();
 
             assertThat(console.journalCount("CONTROL_LOST")).isEqualTo(DOWNINGS);
+            assertThat(console.journalCount("ORPHANED")).isZero();
+            assertThat(console.journalCount("CHILD_DETACHED")).isZero();
             assertThat(next(inbound, published.size())).isEqualTo(published);
             assertThat(next(outbound, published.size())).isEqualTo(published);
             socket.sendText("{\"end\":true}", true).join();
@@ -130,13 +134,30 @@ class DownedNodeTest {
         }
     }
 
-    private TopicNode standalone(String name, OverlayNode seed) throws IOException {
-        return new TopicNode(directory, name, """
-                seed-nodes = ["%s"]
-                bulk.receive-directory = "%s"
-                tree.fan-out = 1
-                pekko.cluster.failure-detector { heartbeat-interval = 500 ms, acceptable-heartbeat-pause = 2 s }
-                """.formatted(seed.controlAddress(), directory.resolve(name + "-files")));
+    /** The nodes form a chain, and the cluster soon notices that a downed node is gone. */
+    private static OverlaySettings settings(String name) {
+        return Nodes.settings(name)
+                .with("banyan.tree.fan-out", 1)
+                .with("banyan.pekko.cluster.failure-detector.heartbeat-interval", "500 ms")
+                .with("banyan.pekko.cluster.failure-detector.acceptable-heartbeat-pause", "2 s");
+    }
+
+    private static OverlayNode startRoot() {
+        OverlayNode root = (OverlayNode) Overlay.start(settings("root").with("banyan.tree.root-preference", 100));
+        Nodes.joined("root", root.join(root.settings().mainGroup()));
+        return root;
+    }
+
+    private TopicNode startStandalone(String name, OverlayNode seed) throws IOException {
+        Config config = settings(name)
+                .withSeeds(List.of(seed.controlAddress()))
+                .with("banyan.bulk.receive-directory", directory.resolve(name + "-files"))
+                .config()
+                .getConfig("banyan");
+        String lines = Stream.of("seed-nodes", "bulk", "link", "live", "membership", "tree", "pekko")
+                .map(key -> key + " = " + config.getValue(key).render(ConfigRenderOptions.concise()))
+                .collect(Collectors.joining("\n"));
+        return new TopicNode(directory, name, lines);
     }
 
     /** Publishes messages and polls as the console does, until the condition holds. A failed request fails the test. */
@@ -159,7 +180,7 @@ class DownedNodeTest {
 
     private static long verifiedBytes(TopicNode node) {
         return node.client().transfers().list().stream()
-                .mapToLong(report -> report.verifiedBytes())
+                .mapToLong(TransferReport::verifiedBytes)
                 .sum();
     }
 
