@@ -38,9 +38,7 @@ public record ClusterView(
         JOINING,
         /** The node is a member of the cluster. */
         MEMBER,
-        /**
-         * The cluster has removed (downed) the node, which is restarting its control plane. Links and transfers go on.
-         */
+        /** The cluster has removed (downed) the node, which is about to rejoin it. Its groups continue. */
         REBUILDING,
         /** The node is shutting down. */
         LEAVING

@@ -73,8 +73,8 @@ public sealed interface OverlayEvent {
     record MemberDetached(Instant at, String member, String reason) implements OverlayEvent {}
 
     /**
-     * Pekko Cluster downed the node, or the node was on the smaller side of a split cluster. It rebuilds its control plane while links and
-     * transfers continue.
+     * Pekko Cluster downed the node, or the node was on the smaller side of a split cluster. It rejoins the cluster while its groups
+     * continue.
      */
     record ControlLost(Instant at, String cause) implements OverlayEvent {}
 

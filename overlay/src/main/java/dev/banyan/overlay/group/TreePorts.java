@@ -107,7 +107,7 @@ final class TreePorts implements Router.Tree {
 
     /**
      * Decodes the request for a child slot that came with a link; empty if there is none or it is unreadable. In the
-     * latter case, the link is refused, and the peer asks again over the control channel.
+     * latter case, the link is refused, and the peer asks again by mail.
      */
     private Optional<TreeMessage> decodeRequest(String request) {
         if (request.isEmpty()) {

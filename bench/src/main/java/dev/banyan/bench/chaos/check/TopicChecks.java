@@ -192,7 +192,7 @@ final class TopicChecks {
         long closedAt = subscriber.closedAt();
         return closedAt <= arrivalDeadline(batch, subscriber)
                 && closedAt >= batch.start() - IN_TRANSIT_MAX.toMillis()
-                // A core node that rejoins its cluster also ends its subscriptions.
+                // A core node of 0.3.0 that rejoins its cluster also ends its subscriptions.
                 && outages.mayBeDelayed(
                         subscriber.node(), subscriber.node(), closedAt - IN_TRANSIT_MAX.toMillis(), closedAt);
     }
