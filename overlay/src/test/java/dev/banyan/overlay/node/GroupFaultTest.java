@@ -15,13 +15,16 @@ import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.node.member.CoreFault;
+import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.tree.actor.TreeBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
@@ -126,6 +129,34 @@ class GroupFaultTest {
                             Delivery.Message.class,
                             message -> assertThat(message.value()).isEqualTo("hello"));
             assertThat(nodes.node("b").member("g")).isSameAs(group);
+        }
+    }
+
+    @Test
+    void aCommandWaitsForTheRestartWhileQueriesAreAnswered() throws Exception {
+        try (Nodes nodes = new Nodes(directory).startAll(List.of("a"), s -> s)) {
+            GroupMember group = (GroupMember) nodes.party("g").at("a");
+            GroupContext first = group.lifecycle().session();
+            List<String> order = new CopyOnWriteArrayList<>();
+            group.eventLog().addSynchronousListener(event -> {
+                if (event instanceof OverlayEvent.GroupRebuilt) {
+                    order.add("restart");
+                }
+            });
+
+            CoreFault.in(group, "as a test wants it");
+            await("the next session").until(() -> !group.lifecycle().session().equals(first));
+            GroupContext next = group.lifecycle().session();
+            next.enqueue(() -> order.add("command"));
+            first.runOnLoop(() -> {
+                throw new IllegalStateException("a task of the failed session must not fail the next one");
+            });
+
+            assertThat(group.tree()).succeedsWithin(SOON);
+            await("the command").until(() -> order.contains("command"));
+            assertThat(order).containsExactly("restart", "command");
+            assertThat(next.host().self().incarnation())
+                    .isGreaterThan(first.host().self().incarnation());
         }
     }
 
