@@ -1,14 +1,8 @@
 package dev.banyan.overlay.net.actor;
 
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.SpawnProtocol;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /** A node's ActorSystem, which lasts as long as the node. Thread-safe. */
 public record NodeActors(ActorSystem<SpawnProtocol.Command> system) {
@@ -20,23 +14,4 @@ public record NodeActors(ActorSystem<SpawnProtocol.Command> system) {
      * timeout.
      */
     public static final Duration START_TIMEOUT = Duration.ofMinutes(10);
-
-    /** Starts an actor below the guardian. Blocks until the actor's reference is available. */
-    public <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
-        return spawn(behavior, name, Props.empty());
-    }
-
-    /** As {@link #spawn(Behavior, String)}, with properties such as a dispatcher. */
-    public <T> ActorRef<T> spawn(Behavior<T> behavior, String name, Props props) {
-        CompletionStage<ActorRef<T>> spawned = AskPattern.ask(
-                system,
-                replyTo -> new SpawnProtocol.Spawn<>(behavior, name, props, replyTo),
-                START_TIMEOUT,
-                scheduler());
-        return spawned.toCompletableFuture().join();
-    }
-
-    public Scheduler scheduler() {
-        return system.scheduler();
-    }
 }
