@@ -18,7 +18,6 @@ import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.node.member.CoreFault;
 import dev.banyan.overlay.node.member.GroupMember;
-import dev.banyan.tree.actor.TreeBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -168,7 +168,7 @@ class GroupFaultTest {
 
             Adapter.toClassic(node.system())
                     .actorSelection("/system/streaming.g-*/tree-builder")
-                    .tell(new TreeBuilder.Stop(), ActorRef.noSender());
+                    .tell(PoisonPill.getInstance(), ActorRef.noSender());
 
             awaitRebuilt(party.at("b"));
             await("a place below the root").until(() -> party.tree("b").parent().equals(Optional.of("a")));

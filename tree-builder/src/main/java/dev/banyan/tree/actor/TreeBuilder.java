@@ -25,9 +25,6 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
     /** An input from the local node. */
     public record FromHost(Input input) implements Command {}
 
-    /** Stops the actor because this node has left the group. */
-    public record Stop() implements Command {}
-
     private record Wake() implements Command {}
 
     /**
@@ -62,7 +59,6 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
                 .onMessage(TreeMail.class, mail -> step(new Input.Received(mail.from(), mail.message())))
                 .onMessage(FromHost.class, m -> step(m.input()))
                 .onMessage(Wake.class, _ -> onWake())
-                .onMessage(Stop.class, _ -> Behaviors.stopped())
                 .build();
     }
 

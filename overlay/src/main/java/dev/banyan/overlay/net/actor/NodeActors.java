@@ -2,10 +2,9 @@ package dev.banyan.overlay.net.actor;
 
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.SpawnProtocol;
 
 /** A node's ActorSystem, which lasts as long as the node. Thread-safe. */
-public record NodeActors(ActorSystem<SpawnProtocol.Command> system) {
+public record NodeActors(ActorSystem<?> system) {
     /** The timeout for a request to an actor or an event loop of this node, once it is running. */
     public static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 

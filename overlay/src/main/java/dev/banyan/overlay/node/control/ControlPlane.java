@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.SpawnProtocol;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +69,7 @@ public final class ControlPlane {
         this.config = config;
         try {
             this.actors = new NodeActors(ActorSystem.create(
-                    SpawnProtocol.create(),
+                    Behaviors.empty(),
                     settings.cluster(),
                     ActorSystems.bootstrap(PekkoConfig.ofNode(settings, config))));
         } catch (RuntimeException e) {

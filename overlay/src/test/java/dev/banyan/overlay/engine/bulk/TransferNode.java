@@ -60,7 +60,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.SpawnProtocol;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /** One node of a test: real links on loopback, real files, one transfer. */
@@ -74,7 +74,7 @@ final class TransferNode implements TransferListener {
             """).withFallback(ConfigFactory.load());
 
     private static final NodeActors ACTORS = new NodeActors(ActorSystem.create(
-            SpawnProtocol.create(),
+            Behaviors.empty(),
             "transfers",
             ConfigFactory.parseString("pekko { daemonic = on, log-dead-letters = off, actor.provider = local }")));
 

@@ -19,7 +19,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.SpawnProtocol;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ class LoopActorTest {
 
     private final EventLoop loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     private final NodeActors actors = new NodeActors(ActorSystem.create(
-            SpawnProtocol.create(),
+            Behaviors.empty(),
             "test",
             ManualTime.config().withFallback(ConfigFactory.parseString("pekko.loglevel = off"))));
     private final ManualTime time = ManualTime.get(actors.system());

@@ -62,7 +62,7 @@ public final class MailPool<M> {
     /** A link that was used within this time is not evicted, because a response may be on its way. */
     private static final long EVICTION_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** A link in regular use is not evicted to make room for an inbound link if it was used within this time. */
+    /** A link in regular use is not evicted to make room for an edge node's inbound link if it was used within this time. */
     private static final long LONG_EVICTION_GRACE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     /** The pool's entry for one link in any state, including a link that waits for its dial to start. */
@@ -225,7 +225,9 @@ public final class MailPool<M> {
         if (existing != null && existing.open && isEarlierIncarnation(existing.peer, peer)) {
             close(existing, "the peer has restarted");
         }
-        if (!makeRoom(nowNanos, Math.max(limit - OUTBOUND_RESERVE, (limit + 1) / 2), LONG_EVICTION_GRACE_NANOS)) {
+        // Core nodes are few, and the links of edge nodes must not keep them from each other.
+        long graceNanos = peer.isEdge() ? LONG_EVICTION_GRACE_NANOS : EVICTION_GRACE_NANOS;
+        if (!makeRoom(nowNanos, Math.max(limit - OUTBOUND_RESERVE, (limit + 1) / 2), graceNanos)) {
             return OptionalInt.empty();
         }
         Slot slot = new Slot(nowNanos, Route.to(peer), "", peer);

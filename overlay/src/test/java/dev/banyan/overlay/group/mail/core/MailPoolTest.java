@@ -129,6 +129,20 @@ class MailPoolTest {
     }
 
     @Test
+    void aCoreNodeIsAdmittedAlthoughEdgeNodesUseAllLinksRegularly() {
+        for (int i = 0; i < LIMIT - MailPool.OUTBOUND_RESERVE; i++) {
+            int link = accept(peer(i)).orElseThrow();
+            for (int message = 0; message < 10; message++) {
+                pool.received(now, link);
+            }
+        }
+        now += SECOND;
+
+        assertThat(accept(peer(100))).isEmpty();
+        assertThat(accept(new NodeId("core", 1, "core:7350"))).isPresent();
+    }
+
+    @Test
     void newcomersDoNotEvictALinkInRegularUse() {
         int regular = accept(peer(0)).orElseThrow();
         for (int i = 0; i < 10; i++) {
