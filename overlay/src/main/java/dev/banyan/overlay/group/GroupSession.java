@@ -13,6 +13,7 @@ import dev.banyan.overlay.group.membership.ControlChannel;
 import dev.banyan.overlay.group.survey.LastPlacement;
 import dev.banyan.overlay.group.survey.TreeSnapshots;
 import dev.banyan.overlay.net.actor.NodeActors;
+import dev.banyan.overlay.net.link.LinkLoops;
 import dev.banyan.overlay.net.link.OfferedLink;
 import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.overlay.net.link.frame.LinkReason;
@@ -342,6 +343,15 @@ public final class GroupSession<F extends GroupFeatures> implements GroupContext
     @Override
     public @Nullable LiveFeed liveFeedIfCreated() {
         return core.streamsIfAny();
+    }
+
+    @Override
+    public void atEndOfTurn(Runnable task) {
+        LinkLoops.atEndOfTurn(actor.loop(), () -> {
+            if (!isOver()) {
+                actor.runSupervised(task);
+            }
+        });
     }
 
     @Override

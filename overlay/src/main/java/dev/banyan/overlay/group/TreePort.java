@@ -151,6 +151,11 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
 
     @Override
     public void drained(Link drained) {
+        if (owner.live().isFlushing(linkNumber)
+                && backlog.isEmpty()
+                && !owner.router().hasQueued(linkNumber)) {
+            return;
+        }
         // The flush at the end of a turn calls this. Sending more in that turn would keep the loop from its sockets.
         owner.group().runWithoutActor(() -> owner.actor().tell(new GroupMessage.LinkDrained(this)));
     }

@@ -15,7 +15,6 @@ import dev.banyan.overlay.engine.live.core.StreamPosition;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import dev.banyan.overlay.net.link.Link;
-import dev.banyan.overlay.net.link.LinkLoops;
 import dev.banyan.overlay.net.link.frame.Frame;
 import dev.banyan.overlay.net.link.frame.LinkReason;
 import dev.banyan.tree.protocol.NodeId;
@@ -223,6 +222,12 @@ public final class LiveShell implements LiveStreams {
         ports.close(number);
     }
 
+    /** Whether the core is flushing its links now, and so learns of a link's room without {@link #linkDrained}. */
+    public boolean isFlushing(int number) {
+        LinkPorts.Port port = ports.of(number);
+        return isCoreRunning && (port == null || !port.hasBacklog());
+    }
+
     /** Resumes sending on a link that can accept more data. */
     public void linkDrained(int number) {
         LinkPorts.Port port = ports.of(number);
@@ -368,12 +373,10 @@ public final class LiveShell implements LiveStreams {
     private void scheduleRunCore() {
         if (!runScheduled) {
             runScheduled = true;
-            LinkLoops.atEndOfTurn(
-                    wiring.loop(),
-                    () -> tryExecute(() -> {
-                        runScheduled = false;
-                        runCore();
-                    }));
+            wiring.owner().atEndOfTurn(() -> {
+                runScheduled = false;
+                runCore();
+            });
         }
     }
 

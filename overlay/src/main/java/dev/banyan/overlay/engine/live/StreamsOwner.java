@@ -22,6 +22,9 @@ public interface StreamsOwner {
     /** Runs a task in the group's actor, which an exception fails. Returns false if the node has stopped. Any thread. */
     boolean runOnLoop(Runnable task);
 
+    /** Runs a task at the end of this turn of the loop. An exception fails the group's actor. */
+    void atEndOfTurn(Runnable task);
+
     /** As {@link #runOnLoop(Runnable)}, after a delay. Any thread. */
     void runOnLoop(Duration delay, Runnable task);
 }

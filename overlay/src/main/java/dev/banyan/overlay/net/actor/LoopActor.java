@@ -221,8 +221,13 @@ public abstract class LoopActor<M> {
         }
         running = true;
         failure = null;
-        attempt(() -> onStart(context));
-        return Behaviors.receive((_, message) -> attempt(() -> onMessage(cast(message))), (_, signal) -> {
+        try {
+            onStart(context);
+        } catch (RuntimeException | Error e) {
+            failure = Objects.requireNonNullElse(failure, e);
+        }
+        throwIfFailed();
+        return Behaviors.receive((_, _) -> throwIfFailed(), (_, signal) -> {
             if (signal instanceof Terminated child) {
                 fail(new IllegalStateException("actor " + child.getRef().path().name() + " stopped; see the log"));
             }
@@ -230,16 +235,8 @@ public abstract class LoopActor<M> {
         });
     }
 
-    /** Runs a callback unless the run has failed already, and throws any failure to the supervisor. */
-    private Behavior<Object> attempt(Runnable callback) {
-        try {
-            if (failure == null) {
-                callback.run();
-            }
-        } catch (RuntimeException | Error e) {
-            // Pekko would not supervise some errors, such as exhausted direct memory, and the run would continue.
-            failure = Objects.requireNonNullElse(failure, e);
-        }
+    /** Ends a run that has failed, and throws the failure to the supervisor. */
+    private Behavior<Object> throwIfFailed() {
         Throwable cause = failure;
         if (cause == null) {
             return Behaviors.same();
@@ -254,7 +251,10 @@ public abstract class LoopActor<M> {
         return (M) message;
     }
 
-    /** Receives everything before the supervisor, which during a back-off would stash it, and lose it when stopped. */
+    /**
+     * Receives everything before the supervisor, which during a back-off would stash it, and lose it when stopped. The
+     * supervisor sees only failures, which keeps its code off the data path.
+     */
     private final class Gate extends BehaviorInterceptor<Object, Object> {
         Gate() {
             super(Object.class);
@@ -276,7 +276,14 @@ public abstract class LoopActor<M> {
             }
             Object message = received instanceof Parcel parcel ? parcel.message : received;
             if (running) {
-                return stopAtLimit(supervisor.apply(context, message));
+                try {
+                    onMessage(cast(message));
+                } catch (RuntimeException | Error e) {
+                    // Pekko would not supervise some errors, such as exhausted direct memory, and the run would
+                    // continue.
+                    failure = Objects.requireNonNullElse(failure, e);
+                }
+                return failure == null ? next : stopAtLimit(supervisor.apply(context, WAKE_UP));
             }
             runUnsupervised(() -> onMessageDuringBackoff(cast(message)));
             return next;

@@ -115,6 +115,12 @@ public final class Router {
         neighbours.remove(link);
     }
 
+    /** Whether packets wait for room on the link. */
+    public boolean hasQueued(int link) {
+        Neighbour neighbour = neighbours.get(link);
+        return neighbour != null && neighbour.queuedBytes > 0;
+    }
+
     /** Writes a batch of packets. Call {@link #resume} for the rest after other traffic has run. */
     public void linkWritable(int link) {
         Neighbour neighbour = neighbours.get(link);

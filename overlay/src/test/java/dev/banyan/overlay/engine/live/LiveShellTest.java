@@ -19,6 +19,7 @@ import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
 import dev.banyan.overlay.engine.live.core.SubscriberCount;
 import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkLoops;
 import dev.banyan.overlay.net.link.frame.Frame;
 import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.overlay.net.link.frame.LinkReason;
@@ -98,6 +99,11 @@ class LiveShellTest {
         @Override
         public void publishersClosed() {
             publishersClosed.complete(true);
+        }
+
+        @Override
+        public void atEndOfTurn(Runnable task) {
+            LinkLoops.atEndOfTurn(loop, task);
         }
 
         @Override
