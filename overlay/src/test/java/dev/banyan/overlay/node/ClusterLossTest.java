@@ -8,6 +8,7 @@ import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.membership.GroupAddress;
 import dev.banyan.overlay.node.member.CoreFault;
 import dev.banyan.overlay.node.member.GroupMember;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 import org.junit.jupiter.api.Tag;
@@ -179,9 +182,8 @@ class ClusterLossTest {
             Nodes.Party party = nodes.party("g");
             OverlayNode a = nodes.node("a");
             OverlayNode b = nodes.node("b");
-            await("the cluster lists a at b")
-                    .until(() ->
-                            b.member("g").lifecycle().session().knownMembers().size() == 2);
+            // The session may know a only from an answer, which the next session does not inherit.
+            await("the cluster lists a at b").until(() -> listedCount(b, "g") == 2);
             dropMessages(a, b);
             dropMessages(b, a);
 
@@ -192,6 +194,17 @@ class ClusterLossTest {
                     !party.events("b", OverlayEvent.GroupRebuilt.class).isEmpty());
             await().until(() -> party.tree("b").parent().equals(Optional.of("a")));
         }
+    }
+
+    private static int listedCount(OverlayNode node, String group) {
+        ActorSystem<?> system = node.clusterSystem();
+        var key = GroupAddress.serviceKey(group);
+        Receptionist.Listing listing = Nodes.answer(() -> AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
+                system.receptionist(),
+                replyTo -> Receptionist.find(key, replyTo),
+                Duration.ofMinutes(1),
+                system.scheduler()));
+        return listing.getServiceInstances(key).size();
     }
 
     @SuppressWarnings("deprecation") // Artery's test mode takes the commands of the classic transport

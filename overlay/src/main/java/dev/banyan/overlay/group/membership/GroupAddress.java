@@ -29,7 +29,7 @@ public final class GroupAddress {
     }
 
     /** The key under which Pekko's receptionist lists the sessions of a group. Its type's name is part of the protocol. */
-    static ServiceKey<TreeBuilder.Command> serviceKey(String group) {
+    public static ServiceKey<TreeBuilder.Command> serviceKey(String group) {
         return ServiceKey.create(TreeBuilder.Command.class, "banyan-tree-" + group);
     }
 
