@@ -3,7 +3,7 @@ package dev.banyan.overlay.group;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.core.GroupActions;
-import dev.banyan.overlay.group.membership.ControlChannel;
+import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.tree.actor.TreeMail;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.Input;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Executes the tree and link effects of a session's core. On the group's event loop. */
-record GroupEffects(GroupSession<?> session, TreePorts ports, ControlChannel control) implements GroupActions {
+record GroupEffects(GroupSession<?> session, TreePorts ports, GroupMail control) implements GroupActions {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEffects.class);
 
     @Override

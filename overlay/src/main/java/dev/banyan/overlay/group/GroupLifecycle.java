@@ -2,7 +2,7 @@ package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.events.GroupEvents;
-import dev.banyan.overlay.group.membership.ControlChannel;
+import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +28,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     /** The parts that all sessions share. */
     public record Wiring<F extends GroupFeatures>(
             String name,
-            ControlChannel control,
+            GroupMail control,
             SessionSource sessions,
             GroupEvents events,
             GroupFeatures.Factory<F> features,

@@ -48,7 +48,7 @@ sealed interface GroupMessage {
     /** A link has ended, or its dial has failed. */
     record LinkClosed(TreePort port, LinkEnd end) implements GroupMessage {}
 
-    // ---- from timers, the control channel, the tree builder and the features
+    // ---- from timers, the mail links, the tree builder and the features
 
     /** An input of the group's core. */
     record ToCore(GroupSession<?> session, GroupContext.CoreInput input) implements GroupMessage {}

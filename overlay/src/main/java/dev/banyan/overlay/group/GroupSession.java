@@ -9,7 +9,7 @@ import dev.banyan.overlay.engine.live.core.LiveFeed;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.events.EventConverter;
-import dev.banyan.overlay.group.membership.ControlChannel;
+import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.overlay.group.survey.LastPlacement;
 import dev.banyan.overlay.group.survey.TreeSnapshots;
 import dev.banyan.overlay.net.actor.NodeActors;
@@ -265,7 +265,7 @@ public final class GroupSession<F extends GroupFeatures> implements GroupContext
     }
 
     /** Passes control messages and the tree builder's output to the actor that needs them. Any thread. */
-    private final class Inbox implements ControlChannel.Inbox, BuilderListener {
+    private final class Inbox implements GroupMail.Inbox, BuilderListener {
         @Override
         public void mail(TreeMail mail) {
             if (mail.message() instanceof AttachMessage) {

@@ -19,8 +19,8 @@ import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.group.mail.MailService;
-import dev.banyan.overlay.group.membership.ControlChannel;
 import dev.banyan.overlay.group.membership.GroupAddress;
+import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.group.records.RecordVisits;
 import dev.banyan.overlay.group.records.core.DurableRecord;
@@ -568,8 +568,8 @@ public final class OverlayNode implements Overlay {
         return member;
     }
 
-    private ControlChannel channel(String group) {
-        ControlChannel mailLinks = mail.channel(
+    private GroupMail channel(String group) {
+        GroupMail mailLinks = mail.channel(
                 group,
                 core -> Optional.ofNullable(groups.get(group))
                         .flatMap(member -> member.linkAddressOf(core))

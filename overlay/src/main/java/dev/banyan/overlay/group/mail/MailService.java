@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group.mail;
 
-import dev.banyan.overlay.group.membership.ControlChannel;
+import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.group.seed.core.RememberedNetwork;
 import dev.banyan.overlay.group.seed.core.SeedAddress;
@@ -61,7 +61,7 @@ public final class MailService {
      */
     public record Status(String waitsFor, Optional<String> refusal) {}
 
-    private record Session(NodeId self, ControlChannel.Inbox inbox) {}
+    private record Session(NodeId self, GroupMail.Inbox inbox) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(MailService.class);
 
@@ -97,7 +97,7 @@ public final class MailService {
      *
      * @param linkAddresses looks up a core node's link address in the group's member table or the cluster; must not block
      */
-    public ControlChannel channel(String group, Function<NodeId, Optional<String>> linkAddresses) {
+    public GroupMail channel(String group, Function<NodeId, Optional<String>> linkAddresses) {
         return new Channel(group, linkAddresses);
     }
 
@@ -163,7 +163,7 @@ public final class MailService {
         }
     }
 
-    private final class Channel implements ControlChannel {
+    private final class Channel implements GroupMail {
         private final String group;
         private final Function<NodeId, Optional<String>> linkAddresses;
         private volatile boolean isCut;

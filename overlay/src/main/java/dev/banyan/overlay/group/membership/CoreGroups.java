@@ -28,7 +28,7 @@ public final class CoreGroups {
         boolean trySend(String group, TreeMail mail);
 
         /** The behaviour of the actor that stands for a session in the cluster's list. */
-        Behavior<TreeBuilder.Command> receiver(NodeId self, ControlChannel.Inbox inbox);
+        Behavior<TreeBuilder.Command> receiver(NodeId self, GroupMail.Inbox inbox);
     }
 
     private final CoreAddresses addresses;
@@ -58,7 +58,7 @@ public final class CoreGroups {
      *
      * @param settleTime how long a session waits for other members before it reports only itself
      */
-    public ControlChannel channel(String group, ControlChannel mailLinks, Function<NodeId, Duration> settleTime) {
+    public GroupMail channel(String group, GroupMail mailLinks, Function<NodeId, Duration> settleTime) {
         return new Channel(group, mailLinks, settleTime);
     }
 
@@ -71,11 +71,11 @@ public final class CoreGroups {
     private final class Session {
         private final String group;
         private final NodeId self;
-        private final ControlChannel.Inbox inbox;
+        private final GroupMail.Inbox inbox;
         private final Duration settleTime;
         private volatile boolean knowsOthers;
 
-        Session(String group, NodeId self, ControlChannel.Inbox inbox, Duration settleTime) {
+        Session(String group, NodeId self, GroupMail.Inbox inbox, Duration settleTime) {
             this.group = group;
             this.self = self;
             this.inbox = inbox;
@@ -107,13 +107,13 @@ public final class CoreGroups {
         }
     }
 
-    private final class Channel implements ControlChannel {
+    private final class Channel implements GroupMail {
         private final String group;
-        private final ControlChannel mailLinks;
+        private final GroupMail mailLinks;
         private final Function<NodeId, Duration> settleTime;
         private volatile boolean isCut;
 
-        Channel(String group, ControlChannel mailLinks, Function<NodeId, Duration> settleTime) {
+        Channel(String group, GroupMail mailLinks, Function<NodeId, Duration> settleTime) {
             this.group = group;
             this.mailLinks = mailLinks;
             this.settleTime = settleTime;

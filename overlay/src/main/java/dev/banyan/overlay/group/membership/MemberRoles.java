@@ -13,7 +13,7 @@ public final class MemberRoles {
 
     private MemberRoles() {}
 
-    /** @param linkAddress {@code host:port} of the node's link port */
+    /** Returns the roles of a node whose link port is at {@code linkAddress}, as {@code host:port}. */
     public static List<String> of(String nodeName, String linkAddress) {
         return List.of(NAME + nodeName, PROTOCOL + WireVersions.OWN.newest(), LINK + linkAddress);
     }

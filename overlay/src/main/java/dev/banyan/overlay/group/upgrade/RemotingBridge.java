@@ -1,9 +1,9 @@
 package dev.banyan.overlay.group.upgrade;
 
-import dev.banyan.overlay.group.membership.ControlChannel;
 import dev.banyan.overlay.group.membership.CoreAddresses;
 import dev.banyan.overlay.group.membership.CoreGroups;
 import dev.banyan.overlay.group.membership.GroupAddress;
+import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.tree.actor.TreeBuilder;
 import dev.banyan.tree.actor.TreeMail;
@@ -34,7 +34,7 @@ public record RemotingBridge(CoreAddresses addresses, CoreCluster cluster, Suppl
     }
 
     @Override
-    public Behavior<TreeBuilder.Command> receiver(NodeId self, ControlChannel.Inbox inbox) {
+    public Behavior<TreeBuilder.Command> receiver(NodeId self, GroupMail.Inbox inbox) {
         return Behaviors.receiveMessage(command -> {
             if (command instanceof TreeMail mail
                     && mail.to().equals(self)

@@ -7,10 +7,10 @@ import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.base.threads.LibraryThreads;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.membership.ClusterGuardian;
-import dev.banyan.overlay.group.membership.ControlChannel;
 import dev.banyan.overlay.group.membership.CoreAddresses;
 import dev.banyan.overlay.group.membership.CoreGroups;
 import dev.banyan.overlay.group.membership.CoreNodes;
+import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.overlay.group.membership.Membership;
 import dev.banyan.overlay.group.membership.MembershipView;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
@@ -121,7 +121,7 @@ public final class ClusterService {
     }
 
     /** See {@link CoreGroups#channel}. */
-    public ControlChannel channel(String group, ControlChannel mailLinks, Function<NodeId, Duration> settleTime) {
+    public GroupMail channel(String group, GroupMail mailLinks, Function<NodeId, Duration> settleTime) {
         return groups.channel(group, mailLinks, settleTime);
     }
 

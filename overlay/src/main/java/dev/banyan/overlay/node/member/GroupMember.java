@@ -42,7 +42,7 @@ import dev.banyan.overlay.group.GroupLifecycle;
 import dev.banyan.overlay.group.Recipients;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.group.events.GroupEvents;
-import dev.banyan.overlay.group.membership.ControlChannel;
+import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.overlay.group.status.Bottleneck;
 import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.overlay.topic.store.DurableTopics;
@@ -87,7 +87,7 @@ public final class GroupMember implements Group {
      * @param sessions supplies the host of each new session that replaces one after an internal error
      */
     public static GroupMember join(
-            String name, GroupHost host, NodeServices services, SessionSource sessions, ControlChannel control) {
+            String name, GroupHost host, NodeServices services, SessionSource sessions, GroupMail control) {
         GroupMember member = new GroupMember(new MemberFeatures(name, host, services, sessions, control));
         member.features.start();
         return member;

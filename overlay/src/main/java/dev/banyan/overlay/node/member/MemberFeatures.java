@@ -19,7 +19,7 @@ import dev.banyan.overlay.group.GroupSession;
 import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.group.events.GroupEvents;
-import dev.banyan.overlay.group.membership.ControlChannel;
+import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.topic.signing.SignedStreams;
@@ -73,8 +73,7 @@ final class MemberFeatures {
     private volatile long upLimitBitsPerSecond;
     private volatile long crossSiteLimitBitsPerSecond;
 
-    MemberFeatures(
-            String groupName, GroupHost host, NodeServices services, SessionSource source, ControlChannel control) {
+    MemberFeatures(String groupName, GroupHost host, NodeServices services, SessionSource source, GroupMail control) {
         GroupSettings settings = host.settings();
         this.self = host.self().name();
         int valueBytesMax = settings.state().valueBytesMax();

@@ -106,7 +106,7 @@ class RemotingBridgeTest {
         assertThat(isDelivered(mail(PEER, SELF))).isFalse();
     }
 
-    private static final class Inbox implements ControlChannel.Inbox {
+    private static final class Inbox implements GroupMail.Inbox {
         private final List<TreeMail> received = new ArrayList<>();
 
         @Override

@@ -7,7 +7,7 @@ import dev.banyan.tree.protocol.TreeEvent;
 import java.util.List;
 
 /** One group's access to the mail links, to the seeds and, on a core node, to the cluster. Any thread; no method blocks. */
-public interface ControlChannel extends TreePost {
+public interface GroupMail extends TreePost {
     /** Receives the input of one session of the group. Called on any thread; must not block. */
     interface Inbox {
         void mail(TreeMail mail);
