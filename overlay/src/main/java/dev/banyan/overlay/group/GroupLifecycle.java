@@ -3,9 +3,12 @@ package dev.banyan.overlay.group;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.GroupMail;
+import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 
 /** This node's membership in one group, from joining to leaving: the handle of its {@link StreamingActor}. Any thread. */
@@ -40,6 +43,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final CompletionStage<Done> stopped = Callbacks.onCallbackThread(ended);
 
+    private volatile List<NodeId> recentRoots = List.of();
     private volatile boolean left;
     private volatile boolean leftByApplication;
     private volatile boolean cut;
@@ -124,11 +128,25 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         return cut;
     }
 
+    /** The latest root of this node's tree, followed by the one before it, as far as there were any. */
+    public List<NodeId> recentRoots() {
+        return recentRoots;
+    }
+
+    private void rootChanged(NodeId root) {
+        recentRoots = Stream.concat(Stream.of(root), recentRoots.stream())
+                .distinct()
+                .limit(2)
+                .toList();
+        if (root.equals(session().host().self())) {
+            placed.complete(Done.getInstance());
+        }
+    }
+
     void treeChanged(TreeEvent event) {
         switch (event) {
             case TreeEvent.ParentChanged _ -> placed.complete(Done.getInstance());
-            case TreeEvent.RootChanged changed
-            when changed.root().equals(session().host().self()) -> placed.complete(Done.getInstance());
+            case TreeEvent.RootChanged changed -> rootChanged(changed.root());
             case TreeEvent.Left _ -> left = true;
             default -> {}
         }

@@ -50,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -83,6 +84,14 @@ public final class FileSender implements ReleaseSender {
 
         /** The sorted names of the members that failed in the last 24 hours and match these names or labels. */
         List<String> unreachable(List<String> recipients);
+
+        /**
+         * Captures the recent roots that are members now. The root names the recipients of a send to all, so its successor
+         * omits a root that has stopped responding.
+         *
+         * @return supplies the names of those that have not left the group since
+         */
+        Supplier<List<String>> recentRoots();
     }
 
     private final TransferWiring wiring;
@@ -452,6 +461,9 @@ public final class FileSender implements ReleaseSender {
             warnOfUnreachable(transfer, options);
         } else {
             transfer.setUnreachableRecipients(members.unreachable(options.receivers()));
+            if (options.receivers().isEmpty()) {
+                transfer.expectRoots(members.recentRoots());
+            }
         }
         if (options.allowed().contains(Allow.SKIPPED_HOOK)) {
             transfer.allowSkippedHooks();

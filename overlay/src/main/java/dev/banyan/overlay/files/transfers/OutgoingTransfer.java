@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -55,6 +56,7 @@ public final class OutgoingTransfer implements Transfer {
     private volatile List<String> notes = List.of();
     private volatile List<String> unreachableNotes = List.of();
     private volatile List<String> unreachableRecipients = List.of();
+    private volatile Supplier<List<String>> expectedRoots = List::of;
     private volatile boolean allowsSkippedHooks;
     private volatile Optional<String> relayOnlyNote = Optional.empty();
     private volatile Optional<TransferSignature> originalSignature = Optional.empty();
@@ -195,6 +197,11 @@ public final class OutgoingTransfer implements Transfer {
         unreachableRecipients = unreachable;
     }
 
+    /** Counts these members as recipients at the end, even if no root has named them. Call before the transfer begins. */
+    void expectRoots(Supplier<List<String>> roots) {
+        expectedRoots = roots;
+    }
+
     /** Call before the transfer begins. */
     void allowSkippedHooks() {
         allowsSkippedHooks = true;
@@ -235,6 +242,10 @@ public final class OutgoingTransfer implements Transfer {
         TransferOutcome all = rollback.map(known -> known.combineResults(othersOutcome, ownState))
                 .orElse(othersOutcome)
                 .withExpectedMembers(unreachableRecipients);
+        // The results of a rollback omit the members that it does not concern, which may include the root.
+        if (rollback.isEmpty() && all.complete() && all.sourceFailure().isEmpty()) {
+            all = all.withExpectedMembers(expectedRoots.get());
+        }
         return allowsSkippedHooks ? all.withoutSkippedHooks() : all;
     }
 

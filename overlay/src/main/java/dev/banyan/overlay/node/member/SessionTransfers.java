@@ -10,7 +10,9 @@ import dev.banyan.overlay.files.transfers.GroupTransfers;
 import dev.banyan.overlay.files.transfers.TransferWiring;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupHost;
+import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The transfers of one session of a group, and the features on top of them, which start lazily. Thread-safe. */
 final class SessionTransfers {
@@ -92,6 +94,19 @@ final class SessionTransfers {
         @Override
         public List<String> unreachable(List<String> recipients) {
             return member.failedRecipients(recipients);
+        }
+
+        @Override
+        public Supplier<List<String>> recentRoots() {
+            List<NodeId> roots = member.sessions.recentRoots().stream()
+                    .filter(root -> !root.name().equals(member.self)
+                            && member.members.all().contains(root))
+                    .toList();
+            // A member that leaves deletes its entry in the member table, and one that fails does not.
+            return () -> roots.stream()
+                    .filter(root -> member.members.linkAddressOf(root).isPresent())
+                    .map(NodeId::name)
+                    .toList();
         }
     }
 }

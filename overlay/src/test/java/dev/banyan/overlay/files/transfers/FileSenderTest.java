@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,11 @@ class FileSenderTest {
     }
 
     private static final class TwoMembers implements FileSender.Members {
+        @Override
+        public Supplier<List<String>> recentRoots() {
+            return List::of;
+        }
+
         @Override
         public boolean areOnLan() {
             return false;
