@@ -3,6 +3,7 @@ package dev.banyan.overlay.node.control;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.group.mail.MailService;
 import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.overlay.net.actor.NodeActors;
@@ -23,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -156,9 +158,18 @@ public final class ControlPlane {
         cluster.ifPresent(ClusterService::beginStop);
     }
 
-    /** Leaves the cluster gracefully. May first block for up to a second, if a join request is unanswered. */
+    /**
+     * On a core node, leaves the cluster gracefully, and then runs the shutdown tasks of the node's ActorSystem, in which
+     * the admin API sends its last messages. May first block for up to a second, if a join request is unanswered.
+     */
     public CompletableFuture<Done> leave() {
-        return cluster.map(ClusterService::leave).orElse(CompletableFuture.completedFuture(Done.getInstance()));
+        if (cluster.isEmpty()) {
+            return CompletableFuture.completedFuture(Done.getInstance());
+        }
+        CoordinatedShutdown tasks = CoordinatedShutdown.get(actors.system());
+        return ListenerThreads.detach(cluster.get().leave())
+                .thenCompose(_ -> ListenerThreads.detach(tasks.runAll(CoordinatedShutdown.unknownReason())))
+                .toCompletableFuture();
     }
 
     /** Terminates the ActorSystems without leaving the cluster, and waits at most {@code timeout} for each. */
