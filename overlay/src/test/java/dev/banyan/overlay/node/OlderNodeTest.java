@@ -68,7 +68,7 @@ class OlderNodeTest {
     private static Behavior<Membership.Command> answering(String address) {
         return Behaviors.receiveMessage(message -> {
             if (message instanceof Membership.Hailed hailed) {
-                assertThat(hailed.nobody().members()).as("draws older nodes").isZero();
+                assertThat(hailed.cluster().members()).as("draws older nodes").isZero();
                 hailed.replyTo()
                         .tell(new Membership.HailAnswered(
                                 address, new ClusterSize(9, address), Optional.empty(), Optional.empty()));

@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the messages of a {@link MessageSchema} as CBOR, with hard limits on what is read. It uses only Jackson's
@@ -26,6 +28,7 @@ public final class CborCodec<T> {
     private static final int DEPTH_LIMIT = 16;
 
     private final Class<T> type;
+    private final Predicate<Class<?>> isMap;
     private final CBORFactory factory;
     private final Map<Class<?>, String> wireNames = new HashMap<>();
     private final Map<String, Class<?>> typesByWireName = new HashMap<>();
@@ -38,7 +41,13 @@ public final class CborCodec<T> {
      * @param messageBytesMax the maximum size of a message to decode; longer messages are rejected
      */
     public CborCodec(Class<T> type, MessageSchema schema, int messageBytesMax) {
+        this(type, schema, messageBytesMax, _ -> false);
+    }
+
+    /** @param isMap selects the records that are encoded as maps from component names to values, instead of arrays */
+    CborCodec(Class<T> type, MessageSchema schema, int messageBytesMax, Predicate<Class<?>> isMap) {
         this.type = type;
+        this.isMap = isMap;
         this.factory = CBORFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxDocumentLength(messageBytesMax)
@@ -94,10 +103,29 @@ public final class CborCodec<T> {
                 out.writeEndArray();
             }
             default -> {
-                MessageSchema.Substitute<?, ?> substitute = substitutes.get(value.getClass());
-                writeRecord(out, substitute == null ? value : substitute.convertToWire(value));
+                for (MessageSchema.Substitute<?, ?> substitute : substitutes.values()) {
+                    if (substitute.type().isInstance(value)) {
+                        write(out, substitute.convertToWire(value));
+                        return;
+                    }
+                }
+                if (isMap.test(value.getClass())) {
+                    writeMap(out, value);
+                } else {
+                    writeRecord(out, value);
+                }
             }
         }
+    }
+
+    private void writeMap(JsonGenerator out, Object record) throws IOException {
+        RecordLayout layout = RecordLayout.of(record.getClass());
+        out.writeStartObject();
+        for (int i = 0; i < layout.componentCount(); i++) {
+            out.writeFieldName(layout.fieldName(i));
+            write(out, layout.componentValue(record, i));
+        }
+        out.writeEndObject();
     }
 
     private void writeRecord(JsonGenerator out, Object record) throws IOException {
@@ -118,30 +146,43 @@ public final class CborCodec<T> {
     }
 
     /**
-     * Decodes a message. Unknown trailing components of a record are skipped; missing ones must be optional.
+     * Decodes a message. Unknown components of a record are skipped; missing ones must be optional.
      *
      * @throws UnknownKindException if the message, or a value in it, has a wire name that the schema does not list for
      *     the expected type
      * @throws IOException if the bytes are not a valid message
      */
     public T decode(byte[] bytes) throws IOException {
+        return decode(bytes, type);
+    }
+
+    /** As {@link #decode(byte[])}, for a message whose exact type is known. */
+    T decode(byte[] bytes, Class<? extends T> expected) throws IOException {
         factory.streamReadConstraints().validateDocumentLength(bytes.length);
         try (JsonParser in = factory.createParser(bytes)) {
             in.nextToken();
-            T message = type.cast(read(in, new Shape(type, null)));
+            T message = expected.cast(read(in, new Shape(expected, null)));
             require(in.nextToken() == null, in, "the end of the message");
             return message;
         } catch (RuntimeException e) {
-            throw new IOException("not a " + type.getSimpleName() + ": " + e.getMessage(), e);
+            throw new IOException("not a " + expected.getSimpleName() + ": " + e.getMessage(), e);
         }
     }
 
     /** Reads the value that starts at the current token. */
     private Object read(JsonParser in, Shape shape) throws IOException {
         Class<?> declared = shape.type();
+        MessageSchema.Substitute<?, ?> substitute = substitutes.get(declared);
+        if (substitute != null) {
+            return substitute.convertFromWire(read(in, new Shape(substitute.wireType(), null)));
+        }
         Shape element = shape.element();
         if (element != null && declared == Optional.class) {
             return in.hasToken(JsonToken.VALUE_NULL) ? Optional.empty() : Optional.of(read(in, element));
+        }
+        if (isMap.test(declared)) {
+            require(in.hasToken(JsonToken.START_OBJECT), in, declared.getSimpleName());
+            return readRecord(in, declared);
         }
         if (!in.hasToken(JsonToken.START_ARRAY)) {
             return readScalar(in, declared);
@@ -159,10 +200,7 @@ public final class CborCodec<T> {
         if (!declared.isRecord()) {
             throw unexpected(in, declared.getSimpleName());
         }
-        MessageSchema.Substitute<?, ?> substitute = substitutes.get(declared);
-        return substitute == null
-                ? readRecord(in, declared)
-                : substitute.convertFromWire(readRecord(in, substitute.wireType()));
+        return readRecord(in, declared);
     }
 
     private static Object readScalar(JsonParser in, Class<?> declared) throws IOException {
@@ -206,22 +244,28 @@ public final class CborCodec<T> {
 
     private Object readRecord(JsonParser in, Class<?> declared) throws IOException {
         RecordLayout layout = RecordLayout.of(declared);
-        Object[] components = new Object[layout.componentCount()];
-        int count = 0;
-        for (JsonToken token = in.nextToken(); token != JsonToken.END_ARRAY; token = in.nextToken()) {
-            require(token != null, in, "the end of a record");
-            if (count < components.length) {
-                components[count] = read(in, layout.shape(count));
-                count++;
+        @Nullable Object[] components = new @Nullable Object[layout.componentCount()];
+        JsonToken end = in.hasToken(JsonToken.START_OBJECT) ? JsonToken.END_OBJECT : JsonToken.END_ARRAY;
+        for (int position = 0; in.nextToken() != end; position++) {
+            int index = position;
+            if (in.hasToken(JsonToken.FIELD_NAME)) {
+                index = layout.indexOf(in.currentName());
+                in.nextToken();
+            }
+            require(in.hasCurrentToken(), in, "the end of a record");
+            if (index < components.length && !in.hasToken(JsonToken.VALUE_NULL)) {
+                components[index] = read(in, layout.shape(index));
             } else {
                 in.skipChildren();
             }
         }
-        for (; count < components.length; count++) {
-            if (layout.shape(count).type() != Optional.class) {
-                throw new IOException(layout.componentName(count) + " is missing");
+        for (int i = 0; i < components.length; i++) {
+            if (components[i] == null) {
+                if (layout.shape(i).type() != Optional.class) {
+                    throw new IOException(layout.componentName(i) + " is missing");
+                }
+                components[i] = Optional.empty();
             }
-            components[count] = Optional.empty();
         }
         return layout.create(components);
     }

@@ -1,35 +1,54 @@
 package dev.banyan.tree.actor;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import dev.banyan.tree.protocol.NodeId;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serializes control messages ("mail") between the actors of different nodes as CBOR. Each message type has a stable
  * wire name that is independent of its class name. The names are defined in reference.conf, in the section {@code
  * pekko.serialization.NAME}, where NAME is this serializer's name. A message with an unknown name is counted and
  * becomes {@link UnknownMail}, which no actor handles.
+ *
+ * <p>{@link TreeMail} is encoded as in {@link MessageSchema}. In all other mail, records except {@link NodeId} are maps from
+ * component names to values, as with Pekko's {@code jackson-cbor} serializer, so those names must never change.
  */
 public final class MailSerializer extends SerializerWithStringManifest {
+    /** Remoting limits the size of a message. */
+    private static final int BYTES_MAX = Integer.MAX_VALUE;
+
     private final int identifier;
     private final ExtendedActorSystem system;
     private final Optional<UnknownMail.Counter> unknownCounter;
     private final Map<String, Class<?>> classesByName = new HashMap<>();
     private final Map<Class<?>, String> namesByClass = new HashMap<>();
-    private @Nullable ObjectMapper mapper;
+    private final CborCodec<Object> treeCodec = new CborCodec<>(Object.class, TreeSchema.SCHEMA, BYTES_MAX);
+    private final CborCodec<Object> mapCodec;
 
     /** Called by Pekko, with the serializer's name in {@code pekko.actor.serializers}. */
     public MailSerializer(ExtendedActorSystem system, String serializerName) {
         identifier = system.settings().config().getInt("pekko.actor.serialization-identifiers." + serializerName);
         this.system = system;
         unknownCounter = system.settings().setup().get(UnknownMail.Counter.class);
+        MessageSchema.Substitute<?, ?> actorPaths = new MessageSchema.Substitute<>(
+                ActorRef.class,
+                String.class,
+                actor -> resolver().toSerializationFormat((ActorRef<?>) actor),
+                path -> resolver().resolveActorRef(path));
+        mapCodec = new CborCodec<>(
+                Object.class,
+                new MessageSchema(List.of(), List.of(actorPaths)),
+                BYTES_MAX,
+                type -> type.isRecord() && type != NodeId.class);
         system.settings()
                 .config()
                 .getConfig("pekko.serialization." + serializerName)
@@ -43,12 +62,13 @@ public final class MailSerializer extends SerializerWithStringManifest {
                 });
     }
 
-    /** Created on first use, because a node that is alone in its Pekko cluster never needs the mapper. */
-    private synchronized ObjectMapper mapper() {
-        if (mapper == null) {
-            mapper = MailMapper.create(system);
-        }
-        return mapper;
+    /** Looked up on each use, because Pekko creates serializers before the actor system has started. */
+    private ActorRefResolver resolver() {
+        return ActorRefResolver.get(Adapter.toTyped(system));
+    }
+
+    private CborCodec<Object> codecOf(Class<?> type) {
+        return type == TreeMail.class ? treeCodec : mapCodec;
     }
 
     private static Class<?> load(String type, ClassLoader loader) {
@@ -75,25 +95,20 @@ public final class MailSerializer extends SerializerWithStringManifest {
 
     @Override
     public byte[] toBinary(Object mail) {
-        try {
-            return mapper().writeValueAsBytes(mail);
-        } catch (IOException e) {
-            throw new IllegalArgumentException("cannot serialize " + mail, e);
-        }
+        return codecOf(mail.getClass()).encode(mail);
     }
 
     @Override
     public Object fromBinary(byte[] bytes, String name) throws NotSerializableException {
-        @Nullable Class<?> type = classesByName.get(name);
+        Class<?> type = classesByName.get(name);
         if (type == null) {
             return countUnknown(name);
         }
         try {
-            return mapper().readValue(bytes, type);
-        } catch (InvalidTypeIdException e) {
-            return countUnknown(name + " " + e.getTypeId());
-        } catch (IOException | RuntimeException e) {
-            // Jackson may throw any runtime exception on malformed input. Treat all of them as the peer's fault.
+            return codecOf(type).decode(bytes, type);
+        } catch (UnknownKindException e) {
+            return countUnknown(name + " " + e.kind);
+        } catch (IOException e) {
             throw new NotSerializableException("cannot deserialize '" + name + "': " + e.getMessage());
         }
     }

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * name that it has received.
  *
  * @param kinds all kinds of all families
- * @param substitutes the types that are converted to another record for encoding
+ * @param substitutes the types that are converted to another type for encoding
  */
 public record MessageSchema(List<Kind> kinds, List<Substitute<?, ?>> substitutes) {
     /**
@@ -22,7 +22,7 @@ public record MessageSchema(List<Kind> kinds, List<Substitute<?, ?>> substitutes
      */
     public record Kind(Class<?> type, String name) {}
 
-    /** A type whose wire form is another record. */
+    /** A type whose wire form is another type. */
     public record Substitute<T, W>(Class<T> type, Class<W> wireType, Function<T, W> toWire, Function<W, T> fromWire) {
         Object convertToWire(Object value) {
             return toWire.apply(type.cast(value));

@@ -73,8 +73,21 @@ final class RecordLayout {
         return shapes[index];
     }
 
+    String fieldName(int index) {
+        return fields[index].getName();
+    }
+
+    /** Returns the index of the component with this name; {@link #componentCount} if there is none. */
+    int indexOf(String name) {
+        int index = 0;
+        while (index < fields.length && !fieldName(index).equals(name)) {
+            index++;
+        }
+        return index;
+    }
+
     String componentName(int index) {
-        return constructor.getDeclaringClass().getSimpleName() + "." + fields[index].getName();
+        return constructor.getDeclaringClass().getSimpleName() + "." + fieldName(index);
     }
 
     Object componentValue(Object record, int index) {
@@ -86,7 +99,7 @@ final class RecordLayout {
     }
 
     /** @throws IOException if the record's constructor rejects the values */
-    Object create(Object[] components) throws IOException {
+    Object create(@Nullable Object[] components) throws IOException {
         try {
             return constructor.newInstance(components);
         } catch (InvocationTargetException e) {

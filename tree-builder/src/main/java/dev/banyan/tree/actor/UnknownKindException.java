@@ -6,7 +6,10 @@ import java.io.IOException;
 public final class UnknownKindException extends IOException {
     private static final long serialVersionUID = 1;
 
+    final String kind;
+
     UnknownKindException(String kind) {
         super("unknown message kind: " + kind);
+        this.kind = kind;
     }
 }

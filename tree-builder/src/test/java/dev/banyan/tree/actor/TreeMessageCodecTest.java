@@ -106,7 +106,7 @@ class TreeMessageCodecTest extends MessageCodecContract<TreeMessage> {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void writesTheSameBytesAsTheSerializerOfCoreNodes(TreeMessage message) throws IOException {
+    void writesTheSameBytesAsTheSerializerOfOlderCoreNodes(TreeMessage message) throws IOException {
         CBORMapper mapper = CBORMapper.builder()
                 .addModule(new Jdk8Module())
                 .addModule(new TreeJacksonModule())

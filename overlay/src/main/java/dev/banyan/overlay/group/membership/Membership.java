@@ -1,6 +1,5 @@
 package dev.banyan.overlay.group.membership;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.banyan.overlay.group.membership.core.ClusterPeer;
 import dev.banyan.overlay.group.membership.core.ClusterSize;
 import dev.banyan.overlay.group.membership.core.CoreGreeting;
@@ -73,13 +72,13 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * between any two nodes, so their names and fields never change.
      *
      * @param address the sender's control address
-     * @param nobody a size-0 placeholder for the required field {@code cluster}, which only the first 0.1.0 build reads
+     * @param cluster a size-0 placeholder for a required field, which only the first 0.1.0 build reads
      * @param greeting absent if the sender runs that build
      */
     public record Hailed(
             ActorRef<Command> replyTo,
             String address,
-            @JsonProperty("cluster") ClusterSize nobody,
+            ClusterSize cluster,
             Optional<Greeting> greeting)
             implements Command, MembershipMail {
         public Hailed {
@@ -90,12 +89,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /**
      * The response to a discovery probe.
      *
-     * @param nobody as in {@link Hailed}
+     * @param cluster as in {@link Hailed}
      * @param clockMillis the responder's time since the Unix epoch; absent if it runs an earlier release
      */
     public record HailAnswered(
             String address,
-            @JsonProperty("cluster") ClusterSize nobody,
+            ClusterSize cluster,
             Optional<Greeting> greeting,
             Optional<Long> clockMillis)
             implements Command, MembershipMail {

@@ -25,10 +25,9 @@ import dev.banyan.tree.site.SiteMessage;
 import java.util.List;
 
 /**
- * Makes Jackson encode tree messages in the format of {@link MessageSchema}. Used by {@link MailSerializer}, which
- * serializes the messages between members of the Pekko cluster.
+ * Makes Jackson's data binding encode tree messages as the core nodes of 0.3.0 do on the control channel.
  */
-public final class TreeJacksonModule extends SimpleModule {
+final class TreeJacksonModule extends SimpleModule {
     private static final long serialVersionUID = 1;
 
     /** The record types that are encoded without a wire name: the components of messages, and their envelope. */
@@ -51,7 +50,7 @@ public final class TreeJacksonModule extends SimpleModule {
             TreeMail.class);
 
     /** Registers all message types of {@link TreeSchema}. */
-    public TreeJacksonModule() {
+    TreeJacksonModule() {
         super("banyan-tree", new Version(1, 0, 0, "", "dev.banyan", "banyan-tree"));
         setMixInAnnotation(TreeMessage.class, TypeNameMixIn.class);
         for (MessageSchema.Kind kind : TreeSchema.SCHEMA.kinds()) {
