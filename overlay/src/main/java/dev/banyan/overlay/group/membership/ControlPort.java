@@ -7,13 +7,10 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Function;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 
 /**
  * Diagnoses another node's control port with plain sockets, because Pekko retries silently when a peer is incompatible.
@@ -27,6 +24,16 @@ final class ControlPort {
     private static final int TLS_HANDSHAKE = 22;
 
     private static final int TLS_ALERT = 21;
+
+    /**
+     * A TLS 1.3 ClientHello without a key share, which a server answers with a HelloRetryRequest (RFC 8446). Creating one
+     * with an SSLEngine would load 700 classes into a node that has no other use for TLS.
+     */
+    private static final String CLIENT_HELLO_HEX = "160301005c010000580303" // headers and version
+            + "00".repeat(33) // random, and an empty session ID
+            + "000613011302130301000029" // cipher suites, no compression, length of the extensions
+            + "002b0003020304000a00060004001d0017" // supported_versions, supported_groups
+            + "000d000e000c040305030603080408070808003300020000"; // signature_algorithms, key_share
 
     private ControlPort() {}
 
@@ -90,17 +97,17 @@ final class ControlPort {
                             : address + " does not use TLS and this node does: set"
                                     + " banyan.security.certificate, key and trusted on all nodes of the"
                                     + " cluster or on none");
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
     /** Whether the peer answers a ClientHello with TLS. Throws if connecting fails or the answer times out. */
-    private static boolean answersTls(String address) throws IOException, GeneralSecurityException {
+    private static boolean answersTls(String address) throws IOException {
         try (Socket socket = connect(address)) {
             int first;
             try {
-                socket.getOutputStream().write(clientHello());
+                socket.getOutputStream().write(HexFormat.of().parseHex(CLIENT_HELLO_HEX));
                 first = socket.getInputStream().read();
             } catch (SocketTimeoutException e) {
                 throw e;
@@ -109,18 +116,6 @@ final class ControlPort {
             }
             return first == TLS_HANDSHAKE || first == TLS_ALERT;
         }
-    }
-
-    private static byte[] clientHello() throws IOException, GeneralSecurityException {
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, null, null);
-        SSLEngine engine = context.createSSLEngine();
-        engine.setUseClientMode(true);
-        ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-        engine.wrap(ByteBuffer.allocate(0), hello);
-        byte[] bytes = new byte[hello.position()];
-        hello.flip().get(bytes);
-        return bytes;
     }
 
     static Socket connect(String address) throws IOException {

@@ -2,6 +2,7 @@ package dev.banyan.overlay.group.membership;
 
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.group.membership.core.PortState;
@@ -31,6 +32,26 @@ class ControlPortTest {
         try (ServerSocket listener = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertThat(ControlPort.checkPort("localhost:" + listener.getLocalPort()))
                     .isEqualTo(PortState.OPEN);
+        }
+    }
+
+    @Test
+    void aTlsServerAcceptsTheClientHelloOfTheProbe() throws Exception {
+        try (NodeTls other = new TestAuthority(directory, "ours").tls("b", "jdk");
+                ServerSocket listener = ((JdkSslContext) NodeTls.serverOnly(other.signer()))
+                        .context()
+                        .getServerSocketFactory()
+                        .createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            FutureTask<Optional<String>> probe =
+                    new FutureTask<>(() -> ControlPort.tlsMismatch("localhost:" + listener.getLocalPort(), false));
+            new Thread(probe).start();
+
+            try (SSLSocket socket = (SSLSocket) listener.accept()) {
+                // The handshake fails because the probe hangs up, and not because of what it has sent.
+                assertThat(catchThrowable(socket::startHandshake))
+                        .hasMessageFindingMatch("terminated the handshake|reset|Broken pipe");
+            }
+            assertThat(probe.get()).hasValueSatisfying(text -> assertThat(text).contains("uses TLS and this node"));
         }
     }
 
