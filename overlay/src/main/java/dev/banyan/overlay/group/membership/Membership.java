@@ -75,11 +75,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * @param cluster a size-0 placeholder for a required field, which only the first 0.1.0 build reads
      * @param greeting absent if the sender runs that build
      */
-    public record Hailed(
-            ActorRef<Command> replyTo,
-            String address,
-            ClusterSize cluster,
-            Optional<Greeting> greeting)
+    public record Hailed(ActorRef<Command> replyTo, String address, ClusterSize cluster, Optional<Greeting> greeting)
             implements Command, MembershipMail {
         public Hailed {
             requireAddress(address);
@@ -93,10 +89,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * @param clockMillis the responder's time since the Unix epoch; absent if it runs an earlier release
      */
     public record HailAnswered(
-            String address,
-            ClusterSize cluster,
-            Optional<Greeting> greeting,
-            Optional<Long> clockMillis)
+            String address, ClusterSize cluster, Optional<Greeting> greeting, Optional<Long> clockMillis)
             implements Command, MembershipMail {
         public HailAnswered {
             requireAddress(address);
