@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The settings of a node, with defaults from {@code reference.conf}. Immutable. Invalid values and unknown keys below
@@ -16,8 +18,14 @@ import java.util.Map;
  *
  * @param config the whole configuration. Its {@code pekko} section belongs to the application and does not apply to the
  *     node, except for keys set by {@link #with}; {@code banyan.pekko} configures the node's own ActorSystem
+ * @param discovery see {@link #withDiscovery}
  */
-public record OverlaySettings(Config config) {
+public record OverlaySettings(Config config, Optional<Supplier<List<String>>> discovery) {
+    /** Creates settings that consist of a complete configuration. */
+    public OverlaySettings(Config config) {
+        this(config, Optional.empty());
+    }
+
     /**
      * Loads settings from system properties, {@code application.conf} and the defaults, in that order of precedence.
      * This works on any thread, regardless of its context class loader.
@@ -31,15 +39,18 @@ public record OverlaySettings(Config config) {
         return new OverlaySettings(config.withFallback(load().config()).resolve());
     }
 
-    /** Returns a copy with this node name, which must be unique in the cluster. */
+    /**
+     * Returns a copy with this node name, which must be unique in the cluster. The default is the host name with a
+     * random suffix, which a state directory keeps across restarts. With {@link #withTls}, a name is required.
+     */
     public OverlaySettings withName(String name) {
         return with("banyan.name", name);
     }
 
     /**
-     * Returns a copy with these seed nodes. Use the same list, in the same order, on all nodes: the first running seed
-     * founds the cluster if no other seed responds, even after a restart. With an empty list, this node founds its own
-     * cluster.
+     * Returns a copy with these seed nodes. A host name stands for all its addresses, and is resolved repeatedly. The
+     * order does not matter, and lists may differ between nodes. If no seed is in a cluster, the running seed with the
+     * lowest address founds one. With an empty list, this node founds its own cluster.
      *
      * @param seeds control addresses, each as {@code host:port}
      */
@@ -54,6 +65,20 @@ public record OverlaySettings(Config config) {
      */
     public OverlaySettings withEdgeSeeds(List<String> seeds) {
         return with("banyan.role", NodeRole.EDGE.text()).with("banyan.edge-seeds", seeds);
+    }
+
+    /**
+     * Returns a copy that also takes seeds from the application, for example from its service registry. The node calls
+     * the supplier on a thread of its own, one call at a time: up to once a second while it looks for other nodes, and
+     * less often afterwards. A core node founds no cluster until a call has succeeded. An empty list means that no other
+     * instance is running.
+     *
+     * @param seeds returns control addresses, or link addresses for an {@linkplain #withRole edge node}, each as
+     *     {@code host:port}; this node's own may be among them. It may block, but should time out. If it throws or
+     *     returns an invalid address, the node logs a warning and keeps the previous list
+     */
+    public OverlaySettings withDiscovery(Supplier<List<String>> seeds) {
+        return new OverlaySettings(config, Optional.of(seeds));
     }
 
     /**
@@ -179,7 +204,10 @@ public record OverlaySettings(Config config) {
      * @throws com.typesafe.config.ConfigException if the value is of another type
      */
     public OverlaySettings with(String key, Object value) {
-        return new OverlaySettings(config.withValue(
-                key, ConfigValueFactory.fromAnyRef(SettingValues.convert(key, value), Section.SET_BY_APPLICATION)));
+        return new OverlaySettings(
+                config.withValue(
+                        key,
+                        ConfigValueFactory.fromAnyRef(SettingValues.convert(key, value), Section.SET_BY_APPLICATION)),
+                discovery);
     }
 }

@@ -46,6 +46,10 @@ class DocumentationTest {
     @Tag("long")
     void everyPieceOfJavaCompiles(Path page) throws IOException {
         for (String code : javaIn(page)) {
+            if (code.contains("import org.apache.pekko.discovery.")) {
+                // The build does not depend on Pekko Discovery.
+                continue;
+            }
             String unit = code.startsWith("import ")
                     ? code
                     : IMPORTS

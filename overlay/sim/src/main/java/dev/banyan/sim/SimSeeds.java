@@ -73,6 +73,7 @@ final class SimSeeds implements SeedCore.Actions {
                 new SeedCore.Start(
                         shell.id.isDialable() ? SimNames.linkAddress(shell.index) : NodeId.OUTBOUND,
                         edge ? cores.stream().map(CoreCluster.Core::linkAddress).toList() : List.of(),
+                        false,
                         setup.remembered(),
                         edge ? Optional.empty() : Optional.of(new OpenCluster(cores)),
                         setup.metered()),

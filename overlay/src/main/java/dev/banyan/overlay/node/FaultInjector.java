@@ -29,9 +29,8 @@ public final class FaultInjector {
 
     /** Starts a node that this object can partition and kill. Ignores a join token in the environment. Throws like {@link OverlayNode#start(Config)}. */
     public OverlayNode start(OverlaySettings settings) {
-        Config config = settings.with("banyan.pekko.remote.artery.advanced.test-mode", true)
-                .config();
-        OverlayNode node = NodeStartup.start(config, Optional.empty(), Map.of(), Network::new);
+        OverlaySettings testMode = settings.with("banyan.pekko.remote.artery.advanced.test-mode", true);
+        OverlayNode node = NodeStartup.start(testMode, Optional.empty(), Map.of(), Network::new);
         node.clusterService()
                 .ifPresent(cluster -> cluster.follow(system -> {
                     synchronized (cores) {

@@ -67,9 +67,7 @@ final class NodeFeatures {
     private static SigningDirectory signingDirectory(
             NodeSettings settings, RecordService recordService, List<DurableRecord> storedRecords) {
         CompletableFuture<?> recordsReceived =
-                settings.seeds().isEmpty() && !settings.edge().isEdge()
-                        ? CompletableFuture.completedFuture(true)
-                        : recordService.received();
+                !settings.hasSeeds() ? CompletableFuture.completedFuture(true) : recordService.received();
         SigningDirectory directory = new SigningDirectory(
                 settings.name(), settings.topic().permissions().publishers(), new SigningDirectory.Records() {
                     @Override

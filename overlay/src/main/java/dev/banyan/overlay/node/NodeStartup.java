@@ -1,7 +1,9 @@
 package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.base.platform.NativeLibraries;
 import dev.banyan.overlay.base.platform.Scratch;
 import dev.banyan.overlay.base.threads.LibraryThreads;
@@ -40,7 +42,7 @@ final class NodeStartup {
 
     /** @param network wraps the configured network emulation, so that tests can inject faults */
     static OverlayNode start(
-            Config configured,
+            OverlaySettings configured,
             Optional<EnrolmentPort> enrolment,
             Map<String, String> environment,
             UnaryOperator<EmulatedNetwork> network) {
@@ -55,14 +57,19 @@ final class NodeStartup {
     }
 
     private static OverlayNode acquireAndStart(
-            Config configured,
+            OverlaySettings configured,
             Optional<EnrolmentPort> enrolment,
             Map<String, String> environment,
             UnaryOperator<EmulatedNetwork> network) {
-        NodeConfig.refuseUnknownKeys(configured);
-        Config config = DirectMemory.fit(PekkoConfig.applyLightMode(Enrolment.prepare(configured, environment)));
+        NodeConfig.refuseUnknownKeys(configured.config());
+        Config enrolled = Enrolment.prepare(configured.config(), environment);
+        Optional<String> defaultName = DefaultName.of(Section.at(enrolled, "banyan"));
+        Config named = defaultName
+                .map(name -> enrolled.withValue("banyan.name", ConfigValueFactory.fromAnyRef(name)))
+                .orElse(enrolled);
+        Config config = DirectMemory.fit(PekkoConfig.applyLightMode(named));
         Section banyan = Section.at(config, "banyan");
-        NodeSettings settings = NodeSettings.from(banyan, network);
+        NodeSettings settings = NodeSettings.from(banyan, network, configured.discovery());
         NodeDirectories.of(banyan, settings).prepare();
         settings.stateDirectory().ifPresent(Scratch::setFallback);
         NativeLibraries.configureNettyDirectory()
@@ -73,6 +80,7 @@ final class NodeStartup {
                 .ifPresent(text -> LOG.warn("node {}: {}", settings.name(), text));
         Optional<StateDirectory> stateDirectory =
                 settings.stateDirectory().map(directory -> StateDirectory.acquire(directory, settings.name()));
+        stateDirectory.ifPresent(locked -> defaultName.ifPresent(locked::rememberName));
         Optional<NodeTls> tls = Optional.empty();
         try {
             Optional<NodeCredentials> credentials = NodeCredentials.read(banyan, settings, enrolment);

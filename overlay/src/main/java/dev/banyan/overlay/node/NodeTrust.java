@@ -6,6 +6,7 @@ import dev.banyan.overlay.group.enrol.EnrolResponse;
 import dev.banyan.overlay.group.enrol.IssuerLocation;
 import dev.banyan.overlay.group.enrol.Renewal;
 import dev.banyan.overlay.group.mail.MailService;
+import dev.banyan.overlay.group.membership.SeedLookup;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.group.records.RecordFiles;
 import dev.banyan.overlay.group.records.RecordService;
@@ -53,6 +54,7 @@ public final class NodeTrust {
             String linkAddress,
             Optional<CoreCluster> cluster,
             Supplier<CompletionStage<ClusterView>> view,
+            SeedLookup seeds,
             Collection<GroupMember> groups) {
         Optional<NodeTls> tls() {
             return credentials.map(NodeCredentials::tls);

@@ -7,6 +7,7 @@ import dev.banyan.overlay.Metric;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.base.platform.NameRules;
@@ -159,6 +160,7 @@ public final class OverlayNode implements Overlay {
                         settings.edge().inbound() ? dataAddress() : "",
                         cluster,
                         control::view,
+                        control.seeds(),
                         groups.values()),
                 records);
         undo.accept(trust::stop);
@@ -217,6 +219,7 @@ public final class OverlayNode implements Overlay {
         SeedCore.Start start = new SeedCore.Start(
                 dataAddress(),
                 seeds,
+                edge.isEdge() && settings.discovery().isPresent(),
                 stateDirectory.map(directory -> directory.contacts(seeds)).orElse(RememberedNetwork.NONE),
                 cluster,
                 settings.group().metered());
@@ -225,6 +228,7 @@ public final class OverlayNode implements Overlay {
                 links,
                 edge.mailLinksMax(settings.link().maxConnections()),
                 start,
+                control.seeds(),
                 addresses -> stateDirectory.ifPresent(
                         directory -> disk.offer(() -> directory.rememberContacts(seeds, addresses))),
                 clock));
@@ -261,7 +265,7 @@ public final class OverlayNode implements Overlay {
 
     /** Like {@link #start(Config)}, but a node that is given an {@code enrolment} also issues certificates. */
     public static OverlayNode start(Config config, Optional<EnrolmentPort> enrolment) {
-        return NodeStartup.start(config, enrolment, System.getenv(), UnaryOperator.identity());
+        return NodeStartup.start(new OverlaySettings(config), enrolment, System.getenv(), UnaryOperator.identity());
     }
 
     /** Fetches missed revocations (blocking), starts to join the cluster and resumes earlier work. Called once. */
@@ -583,7 +587,7 @@ public final class OverlayNode implements Overlay {
     private Duration settleTime(NodeId session) {
         boolean isFounder = session.equals(self)
                 && cluster.filter(CoreCluster::hasEdges).isEmpty()
-                && settings.seeds().isEmpty()
+                && !settings.hasSeeds()
                 && stateDirectory.map(StateDirectory::members).orElse(List.of()).isEmpty();
         return isFounder ? Duration.ZERO : settings.group().settleTime();
     }
@@ -611,8 +615,7 @@ public final class OverlayNode implements Overlay {
                     settings.transfer(),
                     publisherNumbers,
                     OverlayNode.this::stopOnFatalError,
-                    settings.edge().isEdge()
-                            || settings.seeds().stream().anyMatch(seed -> !seed.equals(current.address())),
+                    settings.edge().isEdge() || settings.hasSeedsOtherThan(current.address()),
                     clock,
                     // A core node also counts as short of CPU if a neighbour is, so that it is slower to drop that
                     // neighbour. Near the root, dropping one would move a large subtree.

@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Suppresses Pekko's warnings about individual control connections, unless debug logging is on. Pekko's stream {@code
  * Materializer} warns of each connection that a peer refuses or resets, even when that peer leaves gracefully. Banyan's
- * own log and membership view already show which nodes are missing.
+ * own log and membership view already show which nodes are missing. {@code InboundHandshake} warns of each probe for an
+ * address that this node does not advertise, which is normal when a seed is a host name.
  */
 public final class PekkoLogFilter extends Slf4jLoggingFilter {
     /** Called by Pekko by reflection; see {@code pekko.logging-filter}. */
@@ -19,8 +20,9 @@ public final class PekkoLogFilter extends Slf4jLoggingFilter {
 
     @Override
     public boolean isWarningEnabled(Class<?> logClass, String logSource) {
+        boolean isRoutine = logClass == Materializer.class
+                || logClass.getName().startsWith("org.apache.pekko.remote.artery.InboundHandshake");
         return super.isWarningEnabled(logClass, logSource)
-                && (logClass != Materializer.class
-                        || LoggerFactory.getLogger(logClass).isDebugEnabled());
+                && (!isRoutine || LoggerFactory.getLogger(logClass).isDebugEnabled());
     }
 }

@@ -66,7 +66,12 @@ final class RecordExchange {
         if (wiring.credentials().isEmpty()) {
             return;
         }
-        visitAnchors()
+        CompletableFuture<Void> discovered =
+                wiring.settings().edge().isEdge() && wiring.seeds().current().awaitsDiscovery()
+                        ? wiring.seeds().refresh(Duration.ZERO)
+                        : CompletableFuture.completedFuture(null);
+        discovered
+                .thenCompose(_ -> visitAnchors())
                 .completeOnTimeout(
                         false, wiring.settings().link().handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .join();
@@ -92,7 +97,9 @@ final class RecordExchange {
                                 .map(IssuerLocation::addresses)
                                 .orElse(List.of()),
                         coreAddresses,
-                        wiring.settings().edge().seeds())
+                        wiring.settings().edge().isEdge()
+                                ? wiring.seeds().current().listed()
+                                : List.<String>of())
                 .flatMap(List::stream)
                 .filter(address -> !address.equals(wiring.linkAddress()))
                 .distinct()

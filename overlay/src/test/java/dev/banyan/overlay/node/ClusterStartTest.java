@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlaySettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.cluster.UniqueAddress;
@@ -63,6 +65,64 @@ class ClusterStartTest {
             nodes.start("a", s -> impatient(s).withSeeds(seeds).with("banyan.control.port", ports.get(0)));
 
             awaitCluster(nodes, "a", "b");
+        }
+    }
+
+    @Test
+    void nodesWhoseSeedsAreTheOthersFormOneCluster() {
+        List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
+        try (Nodes nodes = new Nodes(directory)) {
+            for (int i = 0; i < 3; i++) {
+                int own = ports.get(i);
+                List<String> others = ports.stream()
+                        .filter(port -> port != own)
+                        .map(port -> "127.0.0.1:" + port)
+                        .toList();
+                nodes.start("n" + i, s -> s.withSeeds(others).withControlPort(own));
+            }
+
+            awaitCluster(nodes, "n0", "n1", "n2");
+        }
+    }
+
+    @Test
+    void aSeedMayBeANameForTheAddressThatItAdvertises() {
+        int port = FreePorts.next();
+        try (Nodes nodes = new Nodes(directory)) {
+            nodes.start("a", s -> s.withSeeds(List.of("localhost:" + port)).withControlPort(port));
+            awaitCluster(nodes, "a");
+            nodes.start("b", s -> s.withSeeds(List.of("localhost:" + port)));
+
+            awaitCluster(nodes, "a", "b");
+        }
+    }
+
+    @Test
+    void nodesThatRegisterOnlyAfterTheyHaveStartedMerge() {
+        List<String> registry = new CopyOnWriteArrayList<>();
+        try (Nodes nodes = new Nodes(directory)) {
+            for (String name : List.of("a", "b")) {
+                nodes.start(name, s -> impatient(s).withSeeds(List.of()).withDiscovery(() -> registry));
+                awaitCluster(nodes, name);
+            }
+
+            registry.add(nodes.node("b").controlAddress());
+
+            awaitCluster(nodes, "a", "b");
+        }
+    }
+
+    @Test
+    void anEdgeNodeWaitsUntilTheApplicationSuppliesASeed() {
+        List<String> registry = new CopyOnWriteArrayList<>();
+        try (Nodes nodes = new Nodes(directory)) {
+            nodes.start("a", s -> s);
+            nodes.start("e", s -> s.withDiscovery(() -> registry).withRole(NodeRole.EDGE));
+            await().until(() -> Nodes.answer(nodes.node("e")::cluster).detail().contains("it knows no seed"));
+
+            registry.add(nodes.node("a").dataAddress());
+
+            nodes.party("g");
         }
     }
 
@@ -135,7 +195,10 @@ class ClusterStartTest {
         int port = FreePorts.next();
         nodes.start(
                 "a",
-                s -> impatient(s).withSeeds(List.of("127.0.0.1:" + founderPort)).with("banyan.control.port", port));
+                s -> impatient(s)
+                        .withSeeds(List.of("127.0.0.1:" + founderPort))
+                        .with("banyan.pekko.cluster.seed-node-timeout", "1 h")
+                        .with("banyan.control.port", port));
         nodes.start("b", s -> impatient(s).withSeeds(List.of("127.0.0.1:" + port)));
         await("a handshake").until(() -> hasShakenHands(nodes, "a", "b") && hasShakenHands(nodes, "b", "a"));
         return port;

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("extended")
 class CoreRestartTest {
-    /** Longer than the third seed's turn to found a cluster. */
+    /** Much longer than a seed waits before it founds a cluster. */
     private static final Duration DNS_LAG = Duration.ofSeconds(23);
 
     /** A pull that takes longer counts as failed. */

@@ -46,7 +46,8 @@ final class ProcessFleet implements AutoCloseable {
     }
 
     private static List<String> coreNodes(int count) {
-        List<Integer> ports = freePorts(count);
+        // Sorted, so that n1 has the lowest address and founds the cluster.
+        List<Integer> ports = freePorts(count).stream().sorted().toList();
         List<String> seeds =
                 ports.stream().map(port -> "\"127.0.0.1:" + port + "\"").toList();
         return ports.stream()

@@ -51,7 +51,7 @@ final class AddressRefresh {
         for (String key : HOST_KEYS) {
             moved = config.getAnyRef(key).equals(from) ? with(moved, key, to) : moved;
         }
-        // Update the seed list too: the first seed creates the cluster only if it finds its own address there.
+        // Update the seed list too: a lone seed creates the cluster only if it finds its own address there.
         String before = controlAddress(config);
         String after = controlAddress(moved);
         return with(

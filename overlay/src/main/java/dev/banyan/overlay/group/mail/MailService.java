@@ -1,6 +1,7 @@
 package dev.banyan.overlay.group.mail;
 
 import dev.banyan.overlay.group.membership.GroupMail;
+import dev.banyan.overlay.group.membership.SeedLookup;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.group.seed.core.RememberedNetwork;
 import dev.banyan.overlay.group.seed.core.SeedAddress;
@@ -18,6 +19,7 @@ import dev.banyan.tree.actor.TreeMail;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +53,7 @@ public final class MailService {
             LinkService links,
             int linksMax,
             SeedCore.Start start,
+            SeedLookup seeds,
             Consumer<RememberedNetwork> remember,
             LongSupplier nanoClock) {}
 
@@ -71,6 +75,9 @@ public final class MailService {
      */
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(18);
 
+    /** The shortest interval between the lookups of an edge node that neither waits for a seed nor fails to reach one. */
+    private static final Duration IDLE_LOOKUP_INTERVAL = Duration.ofMinutes(5);
+
     private final Wiring wiring;
     private final MailLinks links;
     private final SeedCore seedCore;
@@ -81,6 +88,7 @@ public final class MailService {
     /** When a keep-alive was last sent to each address of the latest {@link #keepOpen} call. */
     private final Map<String, Long> lastKeepAliveNanos = new HashMap<>();
 
+    private @Nullable CompletableFuture<Void> latestLookup;
     private volatile boolean stopped;
 
     public MailService(Wiring wiring) {
@@ -160,6 +168,27 @@ public final class MailService {
         if (!stopped) {
             input.accept(wiring.nanoClock().getAsLong());
             seedCoreTimer.fireBy(seedCore.nextWakeNanos());
+            lookUpSeeds(seedCore.isWaiting() ? SeedLookup.SEARCH_INTERVAL : IDLE_LOOKUP_INTERVAL);
+        }
+    }
+
+    /** Passes an edge node's seeds to the seed core after each lookup. Lookups follow its activity, and need no timer. */
+    @SuppressWarnings("ReferenceEquality") // each lookup has its own future
+    private void lookUpSeeds(Duration interval) {
+        if (stopped || wiring.start().cluster().isPresent()) {
+            return;
+        }
+        CompletableFuture<Void> lookup = wiring.seeds().refresh(interval);
+        if (lookup != latestLookup) {
+            latestLookup = lookup;
+            var _ = lookup.thenRun(() -> links.later(() -> {
+                if (!stopped) {
+                    seedCore.setSeeds(
+                            wiring.nanoClock().getAsLong(),
+                            wiring.seeds().current().targets());
+                    seedCoreTimer.fireBy(seedCore.nextWakeNanos());
+                }
+            }));
         }
     }
 
@@ -273,6 +302,7 @@ public final class MailService {
 
         @Override
         public void unreachable(String address, LinkEnd end) {
+            lookUpSeeds(SeedLookup.SEARCH_INTERVAL);
             if (end.reason() == LinkReason.CONNECTION_REFUSED) {
                 tellSeedCore(now -> seedCore.unreachable(now, address, "connection refused", SeedFailure.DOWN));
             } else {

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group.membership;
 
+import dev.banyan.overlay.base.text.NameList;
 import dev.banyan.overlay.group.membership.core.ClusterPeer;
 import dev.banyan.overlay.group.membership.core.ClusterSize;
 import dev.banyan.overlay.group.membership.core.CoreGreeting;
@@ -170,6 +171,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      */
     public record Wiring(
             MembershipCore core,
+            SeedLookup seeds,
             CoreNodes coreNodes,
             CoreAddresses addresses,
             CoreGroups groups,
@@ -187,6 +189,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private static final int ADDRESS_CHARS_MAX = 253 + 1 + 5;
 
     private static final int PORT_MAX = 65_535;
+    private static final int ADDRESSES_SHOWN_MAX = 10;
 
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
@@ -243,6 +246,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         timers.startTimerWithFixedDelay(new Tick(), EARLY_TICK_INTERVAL);
         wiring.coreNodes().systemStarted();
         wiring.core().setRoots(wiring.groups().roots());
+        wiring.core().setSeeds(wiring.seeds().current());
         executeAll(wiring.core().started(now()));
     }
 
@@ -292,8 +296,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private void execute(MembershipEffect effect) {
         switch (effect) {
             case MembershipEffect.Join join -> join(join);
-            case MembershipEffect.FoundCluster _ ->
-                cluster.manager().tell(new Join(cluster.selfMember().address()));
+            case MembershipEffect.FoundCluster _ -> foundCluster();
             case MembershipEffect.Down down -> down(down);
             case MembershipEffect.DownSelf _ ->
                 cluster.manager().tell(new Down(cluster.selfMember().address()));
@@ -318,6 +321,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
         long nowNanos = now();
         core.setRoots(wiring.groups().roots());
+        core.setSeeds(wiring.seeds().current());
+        var _ = wiring.seeds().refresh(core.lookupInterval(nowNanos, SeedLookup.SEARCH_INTERVAL));
         core.advanceTime(nowNanos, backlog.probe(nowNanos) || wiring.starved().getAsBoolean());
         Optional<ReachabilitySnapshot> reachability =
                 members.reachability(cluster.selfMember().address());
@@ -384,7 +389,13 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         probe.replyTo()
                 .tell(new HailAnswered(
                         address(), placeholderCluster(), Optional.of(own), Optional.of(System.currentTimeMillis())));
-        onGreeting(probe.address(), probe.greeting(), outdated, false);
+        // The probe of banyan doctor, which has no link address, must not make this node a seed.
+        boolean isDiagnostic = probe.greeting()
+                .filter(sent -> sent.core().isEmpty() && sent.versions().equals(WireVersions.OWN))
+                .isPresent();
+        if (!isDiagnostic) {
+            onGreeting(probe.address(), probe.greeting(), outdated, false);
+        }
     }
 
     private Behavior<Command> onProbeResponse(HailAnswered response) {
@@ -536,6 +547,18 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private static boolean isActive(Member member) {
         return member.status().equals(MemberStatus.up()) || member.status().equals(MemberStatus.weaklyUp());
+    }
+
+    private void foundCluster() {
+        List<String> tried = wiring.core().candidates();
+        if (!tried.isEmpty()) {
+            getContext()
+                    .getLog()
+                    .info(
+                            "founding a cluster, because none was found at {}",
+                            NameList.abbreviated(tried, ADDRESSES_SHOWN_MAX));
+        }
+        cluster.manager().tell(new Join(cluster.selfMember().address()));
     }
 
     private void join(MembershipEffect.Join effect) {

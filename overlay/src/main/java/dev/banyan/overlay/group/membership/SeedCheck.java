@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.apache.pekko.actor.ActorSelection;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -146,18 +147,27 @@ public final class SeedCheck {
                 self,
                 noCluster,
                 Optional.of(new Membership.Greeting(WireVersions.OWN, noCluster, Optional.empty())));
-        ActorSelection remote =
-                system.classicSystem().actorSelection(GroupAddress.path(system.name(), address, Membership.ACTOR_NAME));
+        // The seed may advertise the address of its name instead of the name.
+        List<String> forms = new ArrayList<>(List.of(address));
         long attempts = TIMEOUT.dividedBy(PROBE_INTERVAL);
-        for (int attempt = 0; attempt < attempts && !diagnoses.containsKey(address); attempt++) {
-            remote.tell(probe, null);
+        for (int attempt = 0; attempt < attempts && forms.stream().noneMatch(diagnoses::containsKey); attempt++) {
+            if (attempt == attempts / 2) {
+                forms.addAll(SeedLookup.resolve(address, self.substring(0, self.lastIndexOf(':')))
+                        .resolved());
+            }
+            forms.forEach(form -> system.classicSystem()
+                    .actorSelection(GroupAddress.path(system.name(), form, Membership.ACTOR_NAME))
+                    .tell(probe, null));
             Optional<String> rejection = attempt == CERTIFICATE_CHECK_ATTEMPT
                     ? tlsHandshake.flatMap(handshake -> ControlPort.certificateRejection(address, handshake))
                     : Optional.empty();
             rejection.ifPresent(why -> diagnoses.putIfAbsent(address, Diagnosis.of(address, Outcome.DISTRUSTED, why)));
             LockSupport.parkNanos(PROBE_INTERVAL.toNanos());
         }
-        return diagnoses.getOrDefault(address, Diagnosis.of(address, Outcome.MUTE, ""));
+        return forms.stream()
+                .flatMap(form -> Stream.ofNullable(diagnoses.get(form)))
+                .findFirst()
+                .orElse(Diagnosis.of(address, Outcome.MUTE, ""));
     }
 
     private static Optional<Diagnosis> connectionFailure(String address) {

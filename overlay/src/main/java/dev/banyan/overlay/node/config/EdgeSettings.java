@@ -23,8 +23,8 @@ public record EdgeSettings(boolean isEdge, List<String> seeds, boolean inbound) 
         return Math.max(1, Math.min(isEdge ? EDGE_MAIL_LINKS_MAX : CORE_MAIL_LINKS_MAX, maxConnections / 2));
     }
 
-    /** Reads the section {@code banyan}. */
-    static EdgeSettings from(Section banyan) {
+    /** @param discovers whether the application supplies seeds */
+    static EdgeSettings from(Section banyan, boolean discovers) {
         String role = banyan.text("role");
         if (!role.equals("core") && !role.equals("edge")) {
             throw banyan.invalid("role", "must be core or edge, was '" + role + "'");
@@ -33,7 +33,7 @@ public record EdgeSettings(boolean isEdge, List<String> seeds, boolean inbound) 
                 role.equals("edge"),
                 NodeSettings.addresses(banyan, "edge-seeds", 7360),
                 banyan.section("link").flag("inbound"));
-        if (settings.isEdge() && settings.seeds().isEmpty()) {
+        if (settings.isEdge() && settings.seeds().isEmpty() && !discovers) {
             throw banyan.invalid(
                     "edge-seeds",
                     "must not be empty when banyan.role is edge; list the link addresses (banyan.link.port) of the"

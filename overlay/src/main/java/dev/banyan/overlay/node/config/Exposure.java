@@ -11,6 +11,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,8 +58,10 @@ public final class Exposure {
                     insecure || encrypted,
                     CHANNEL_REFUSAL);
         }
-        if (settings.edge().isEdge() && !insecure && !encrypted) {
-            requireLoopbackSeeds(banyanSection, settings.edge().seeds());
+        if (dialsOnlyLoopback(settings.edge(), settings.security())) {
+            remoteSeedRefusal(settings.edge().seeds()).ifPresent(reason -> {
+                throw banyanSection.invalid("edge-seeds", reason);
+            });
         }
         check(banyanSection.section("admin"), banyanSection.section("admin").text("host"), insecure, ADMIN_REFUSAL);
         if (settings.hook().isUsed() && !insecure && !encrypted) {
@@ -81,16 +84,31 @@ public final class Exposure {
     }
 
     /** Checking listen addresses is not enough for an edge node, which can send unencrypted traffic to a seed just by dialling it. */
-    private static void requireLoopbackSeeds(Section banyanSection, List<String> seeds) {
-        for (String seed : seeds) {
-            if (!resolvesToLoopback(seed)) {
-                throw banyanSection.invalid(
-                        "edge-seeds",
-                        "must be loopback addresses unless banyan.security allows others, was '" + seed
-                                + "': without certificates, traffic is not encrypted; set banyan.security.certificate,"
-                                + " key and trusted, or set banyan.security.insecure = on if the network is trusted");
+    private static boolean dialsOnlyLoopback(EdgeSettings edge, SecuritySettings security) {
+        return edge.isEdge() && !security.insecure() && security.credentials().isEmpty();
+    }
+
+    /** Returns a supplier that throws instead of returning a seed that {@code banyan.edge-seeds} could not contain. */
+    static Supplier<List<String>> checked(
+            Supplier<List<String>> discovery, EdgeSettings edge, SecuritySettings security) {
+        return () -> {
+            List<String> seeds = List.copyOf(discovery.get());
+            if (dialsOnlyLoopback(edge, security)) {
+                remoteSeedRefusal(seeds).ifPresent(reason -> {
+                    throw new IllegalArgumentException("seeds " + reason);
+                });
             }
-        }
+            return seeds;
+        };
+    }
+
+    private static Optional<String> remoteSeedRefusal(List<String> seeds) {
+        return seeds.stream()
+                .filter(seed -> !resolvesToLoopback(seed))
+                .findFirst()
+                .map(seed -> "must be loopback addresses unless banyan.security allows others, was '" + seed
+                        + "': without certificates, traffic is not encrypted; set banyan.security.certificate,"
+                        + " key and trusted, or set banyan.security.insecure = on if the network is trusted");
     }
 
     private static boolean resolvesToLoopback(String address) {
@@ -161,9 +179,7 @@ public final class Exposure {
         if (settings.edge().inbound()) {
             warnOfLoopback(settings, "banyan.link.host", settings.link().listen());
         }
-        if (!settings.edge().isEdge()
-                && !settings.edge().seeds().isEmpty()
-                && settings.seeds().isEmpty()) {
+        if (!settings.edge().isEdge() && !settings.edge().seeds().isEmpty() && !settings.hasSeeds()) {
             LOG.warn(
                     "node {} is a core node and does not join through banyan.edge-seeds; set banyan.role = edge to use them",
                     settings.name());

@@ -13,6 +13,7 @@ import dev.banyan.overlay.files.transfers.SendSettings;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.membership.GroupAddress;
+import dev.banyan.overlay.group.membership.SeedLookup;
 import dev.banyan.overlay.group.membership.core.MembershipSettings;
 import dev.banyan.overlay.net.link.LinkSettings;
 import dev.banyan.overlay.net.link.ListenSettings;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -39,6 +41,7 @@ import java.util.function.UnaryOperator;
  * @param stateDirectory where the node persists its state, if anywhere
  * @param control the listen and advertised addresses of the control channel
  * @param seeds the control addresses of a core node's seeds; without any, it founds a cluster or rejoins its own
+ * @param discovery the application's supplier of further seeds
  * @param edge the node's role (core or edge), and the settings that only an edge node uses
  * @param light whether to minimize threads, for many nodes in one JVM
  * @param logLevel the log level of a standalone node
@@ -58,6 +61,7 @@ public record NodeSettings(
         ListenSettings control,
         SecuritySettings security,
         List<String> seeds,
+        Optional<Supplier<List<String>>> discovery,
         EdgeSettings edge,
         boolean light,
         String logLevel,
@@ -93,16 +97,17 @@ public record NodeSettings(
 
     /** Reads the section {@code banyan}. */
     public static NodeSettings from(Section banyan) {
-        return from(banyan, UnaryOperator.identity());
+        return from(banyan, UnaryOperator.identity(), Optional.empty());
     }
 
     /** Reads the section {@code banyan}, and lets {@code network} wrap the configured emulation. */
-    public static NodeSettings from(Section banyan, UnaryOperator<EmulatedNetwork> network) {
+    public static NodeSettings from(
+            Section banyan, UnaryOperator<EmulatedNetwork> network, Optional<Supplier<List<String>>> discovery) {
         Section bulk = banyan.section("bulk");
         // Read the name first, so that the error for an unedited configuration template is about the name.
         String name = nodeName(banyan);
         GroupSettings group = GroupSettings.from(banyan);
-        EdgeSettings edge = EdgeSettings.from(banyan);
+        EdgeSettings edge = EdgeSettings.from(banyan, discovery.isPresent());
         SecuritySettings security = SecuritySettings.from(banyan.section("security"));
         DeploySettings deploy = DeploySettings.from(banyan);
         Optional<NodeNames> authorized = Optional.of(new NodeNames(deploy.from()))
@@ -116,6 +121,7 @@ public record NodeSettings(
                 ListenSettings.from(banyan.section("control")),
                 security,
                 addresses(banyan, "seed-nodes", 7350),
+                discovery.map(supplier -> Exposure.checked(supplier, edge, security)),
                 edge,
                 banyan.flag("light"),
                 logLevel(banyan),
@@ -162,6 +168,28 @@ public record NodeSettings(
             throw banyan.invalid(
                     "topic." + key, "must be empty without certificates, which prove a node's name" + remedy);
         });
+    }
+
+    /** Whether a core node looks for other nodes than the one at this control address. */
+    public boolean hasSeedsOtherThan(String address) {
+        return discovery.isPresent() || seeds.stream().anyMatch(seed -> !seed.equals(address));
+    }
+
+    /** Whether the node has seeds, or will get them from the application. */
+    public boolean hasSeeds() {
+        return edge.isEdge() || discovery.isPresent() || !seeds.isEmpty();
+    }
+
+    /** The sources of the seeds for this node's role. */
+    public SeedLookup.Sources seedSources() {
+        return edge.isEdge()
+                ? new SeedLookup.Sources(
+                        name,
+                        edge.seeds(),
+                        discovery,
+                        link.listen().advertisedHost(),
+                        link.proxy().proxy().isEmpty())
+                : new SeedLookup.Sources(name, seeds, discovery, control.advertisedHost(), true);
     }
 
     /** The nodes whose deployments this node follows. */

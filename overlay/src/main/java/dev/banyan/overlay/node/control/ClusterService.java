@@ -13,6 +13,7 @@ import dev.banyan.overlay.group.membership.CoreNodes;
 import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.overlay.group.membership.Membership;
 import dev.banyan.overlay.group.membership.MembershipView;
+import dev.banyan.overlay.group.membership.SeedLookup;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.group.membership.core.CoreDirectory;
 import dev.banyan.overlay.group.membership.core.MembershipCore;
@@ -56,6 +57,7 @@ public final class ClusterService {
     private final ClusterSystem.Setup setup;
     private final NodeSettings settings;
     private final Optional<StateDirectory> state;
+    private final SeedLookup seeds;
     private final String address;
     private final ExecutorService controlThread;
     private final CoreNodes coreNodes;
@@ -71,10 +73,11 @@ public final class ClusterService {
     private volatile boolean stopping;
 
     /** Opens the control port, but joins no cluster yet. Throws like {@link ClusterSystem#start}. */
-    ClusterService(ClusterSystem.Setup setup, Optional<StateDirectory> state) {
+    ClusterService(ClusterSystem.Setup setup, Optional<StateDirectory> state, SeedLookup seeds) {
         this.setup = setup;
         this.settings = setup.settings();
         this.state = state;
+        this.seeds = seeds;
         this.current = ClusterSystem.start(setup, settings.control().port());
         this.address = current.address();
         this.controlThread = Executors.newSingleThreadExecutor(
@@ -83,7 +86,7 @@ public final class ClusterService {
                 new CoreCluster.Core(settings.name(), address, setup.linkAddress()),
                 state.map(StateDirectory::edgeEpoch).orElse(0L),
                 formerMembers().size(),
-                settings.seeds().stream().anyMatch(seed -> !seed.equals(address)));
+                settings.hasSeedsOtherThan(address));
         this.coreNodes = new CoreNodes(directory, epoch -> {
             state.ifPresent(saved -> runOnControlThread(() -> saved.rememberEdgeEpoch(epoch)));
             tell(new Membership.Synchronise());
@@ -147,7 +150,7 @@ public final class ClusterService {
     void join(ControlPlane.Node node) {
         Duration seedNodeTimeout = system().settings().config().getDuration("pekko.cluster.seed-node-timeout");
         MembershipCore core = new MembershipCore(
-                node.self(), settings.seeds(), formerMembers(), settings.membership(), seedNodeTimeout);
+                node.self(), seeds.current(), formerMembers(), settings.membership(), seedNodeTimeout);
         new MembershipHost(core, node).startActors();
     }
 
@@ -167,7 +170,7 @@ public final class ClusterService {
         members.add(new ClusterView.Member(settings.name(), address, ownStatus, true, BuildVersion.get()));
         members.sort(Comparator.comparing(ClusterView.Member::name).thenComparing(ClusterView.Member::address));
         return new ClusterView(
-                progress, known.waitsFor(), settings.seeds(), members, known.obstacle(), known.othersGroups());
+                progress, known.waitsFor(), seeds.current().listed(), members, known.obstacle(), known.othersGroups());
     }
 
     /** Runs the membership actor, and executes its effects on the node, such as a replacement of the {@link ClusterSystem}. */
@@ -190,6 +193,7 @@ public final class ClusterService {
             });
             Membership.Wiring wiring = new Membership.Wiring(
                     core,
+                    seeds,
                     coreNodes,
                     addresses,
                     groups,

@@ -5,6 +5,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.group.mail.MailService;
+import dev.banyan.overlay.group.membership.SeedLookup;
 import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.overlay.net.actor.NodeActors;
 import dev.banyan.overlay.net.link.LinkService;
@@ -55,6 +56,7 @@ public final class ControlPlane {
 
     private final NodeSettings settings;
     private final Config config;
+    private final SeedLookup seeds;
     private final NodeActors actors;
     private volatile Optional<ClusterService> cluster = Optional.empty();
     private volatile @Nullable Node node;
@@ -69,6 +71,7 @@ public final class ControlPlane {
         Dependencies.check(settings.edge().isEdge());
         this.settings = settings;
         this.config = config;
+        this.seeds = new SeedLookup(settings.seedSources());
         try {
             this.actors = new NodeActors(ActorSystem.create(
                     Behaviors.empty(),
@@ -88,8 +91,14 @@ public final class ControlPlane {
     public void openCluster(Optional<NodeTls> tls, Optional<StateDirectory> state, String linkAddress) {
         if (!settings.edge().isEdge()) {
             cluster = Optional.of(new ClusterService(
-                    new ClusterSystem.Setup(settings, tls, config, linkAddress, new UnknownMail.Counter()), state));
+                    new ClusterSystem.Setup(settings, tls, config, linkAddress, new UnknownMail.Counter()),
+                    state,
+                    seeds));
         }
+    }
+
+    public SeedLookup seeds() {
+        return seeds;
     }
 
     public NodeActors actors() {
@@ -149,7 +158,7 @@ public final class ControlPlane {
         ClusterView.Member member =
                 new ClusterView.Member(self.name(), self.displayAddress(), EDGE_STATUS, true, BuildVersion.get());
         return new ClusterView(
-                state, status.waitsFor(), settings.edge().seeds(), List.of(member), status.refusal(), List.of());
+                state, status.waitsFor(), seeds.current().listed(), List.of(member), status.refusal(), List.of());
     }
 
     /** Marks the node as stopping, so that it no longer rejoins its cluster. May block. */

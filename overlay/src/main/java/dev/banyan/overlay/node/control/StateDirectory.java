@@ -9,6 +9,7 @@ import dev.banyan.overlay.base.storage.FreeSpace;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.membership.core.CoreGreeting;
 import dev.banyan.overlay.group.seed.core.RememberedNetwork;
+import dev.banyan.tree.config.Names;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -18,6 +19,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +38,7 @@ public final class StateDirectory implements AutoCloseable {
     private static final long INCARNATION_STEP_MILLIS = 5_000;
 
     private static final long DISK_FULL_BELOW_BYTES = 1 << 20;
+    private static final long NAME_FILE_BYTES_MAX = 256;
     private static final long MEMBERS_BYTES_MAX = 32 << 20;
 
     private static final long LINK_ADDRESS_FILE_BYTES_MAX = 64 << 10;
@@ -205,6 +208,24 @@ public final class StateDirectory implements AutoCloseable {
      */
     public static long incarnationAfter(long last, long nowMillis) {
         return nowMillis >= last ? Math.max(nowMillis, last + 1) : last + INCARNATION_STEP_MILLIS;
+    }
+
+    /** Returns what {@link #rememberName} saved in a directory, which need not be locked; empty if there is no valid name. */
+    public static Optional<String> savedName(Path directory) {
+        Path file = directory.resolve("name");
+        try {
+            return readLines(file, NAME_FILE_BYTES_MAX).stream().findFirst().filter(Names.NODE.asMatchPredicate());
+        } catch (IOException e) {
+            LOG.warn("ignoring {}: {}", file, e.toString());
+            return Optional.empty();
+        }
+    }
+
+    /** Saves the name that the node has chosen for itself. A failure is only logged. */
+    public void rememberName(String name) {
+        if (!savedName(directory).equals(Optional.of(name))) {
+            save("name", "the node's name ", (name + "\n").getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     /** Returns the saved control addresses of the cluster's members, skipping damaged lines. */

@@ -8,12 +8,17 @@ import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.node.Nodes;
+import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,8 +34,11 @@ class NodeSettingsTest {
     }
 
     @Test
-    void aMissingNameIsRefused() {
-        assertRefused(OverlaySettings.load(), "banyan.name", "was ''");
+    void aMissingNameIsRefusedIfItMustMatchACertificate() {
+        assertRefused(
+                OverlaySettings.load().withTls(Path.of("node.pem"), Path.of("node.key"), Path.of("ca.pem")),
+                "banyan.name",
+                "was ''");
     }
 
     @ParameterizedTest
@@ -43,6 +51,19 @@ class NodeSettingsTest {
     @ValueSource(strings = {"nohost", "host:", "host:70000", ":1"})
     void aBadSeedIsRefused(String seed) {
         assertRefused(Nodes.settings("a").withSeeds(List.of(seed)), "banyan.seed-nodes", seed);
+    }
+
+    @Test
+    void anUnencryptedEdgeNodeRefusesASuppliedSeedOnAnotherMachine() {
+        OverlaySettings edge = Nodes.settings("a").with("banyan.role", "edge");
+        Supplier<List<String>> checked = NodeSettings.from(
+                        Section.at(edge.config(), "banyan"),
+                        UnaryOperator.identity(),
+                        Optional.of(() -> List.of("192.0.2.1:7360")))
+                .discovery()
+                .orElseThrow();
+
+        assertThatThrownBy(checked::get).hasMessageContainingAll("loopback", "192.0.2.1:7360");
     }
 
     @Test

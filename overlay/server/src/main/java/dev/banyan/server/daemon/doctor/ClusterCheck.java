@@ -6,6 +6,8 @@ import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.membership.SeedCheck;
 import dev.banyan.overlay.group.membership.SeedCheck.Diagnosis;
 import dev.banyan.overlay.group.membership.SeedCheck.Outcome;
+import dev.banyan.overlay.group.membership.SeedLookup;
+import dev.banyan.overlay.group.membership.core.SeedList;
 import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.overlay.net.link.LinkServiceException;
 import dev.banyan.overlay.node.config.NodeSettings;
@@ -58,8 +60,16 @@ final class ClusterCheck {
 
     /** @param isOwnPortFree whether the probe may bind the node's control port, and so test connections to that port */
     List<Finding> run(boolean isOwnPortFree) {
-        List<String> seeds = new ArrayList<>(nodeSettings.seeds());
-        boolean isSeed = seeds.remove(ownAddress);
+        List<String> seeds = new ArrayList<>();
+        for (String listed : nodeSettings.seeds()) {
+            SeedList.Seed seed =
+                    SeedLookup.resolve(listed, nodeSettings.control().advertisedHost());
+            seeds.addAll(
+                    listed.equals(ownAddress) || seed.resolved().equals(List.of(ownAddress))
+                            ? List.of(ownAddress)
+                            : seed.targets());
+        }
+        boolean isSeed = seeds.removeIf(ownAddress::equals);
         if (!isLoopback(nodeSettings.control().advertisedHost())) {
             seeds.removeIf(this::reportIfLoopback);
         }

@@ -204,6 +204,14 @@ class DoctorTest {
     }
 
     @Test
+    void aSeedMayBeANameForTheAddressThatItAdvertises() {
+        String name = other.controlAddress().replace("127.0.0.1", "localhost");
+
+        assertThat(examine(settings().withSeeds(List.of(name))))
+                .noneMatch(finding -> finding.check().equals("seeds"));
+    }
+
+    @Test
     void namesWhichNodeRejectsTheCertificateOfAnotherAuthority() throws Exception {
         TestAuthority ours = new TestAuthority(directory, "ours");
         TestAuthority theirs = new TestAuthority(directory, "theirs");

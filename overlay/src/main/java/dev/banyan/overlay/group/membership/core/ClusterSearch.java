@@ -16,9 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a cluster for a node that is in none: probes candidate addresses, and joins a cluster or founds a new one. Each
- * seed is allowed to found one after a delay, its turn, that depends on its place among the seeds. Warns the operator
- * while it waits. {@link MembershipCore} states the rules.
+ * Finds a cluster for a node that is in none: probes candidate addresses, and joins a cluster or founds a new one. Warns
+ * the operator while it waits. {@link MembershipCore} states the rules.
  */
 final class ClusterSearch {
     private static final int DIAGNOSES_MAX = 4;
@@ -26,10 +25,10 @@ final class ClusterSearch {
     /** How long a node searches before it checks why the first candidates do not admit it (a diagnosis). */
     private static final Duration FIRST_DIAGNOSIS_DELAY = Duration.ofSeconds(3);
 
-    /**
-     * After the first seed, this many nodes have a founding turn of their own. The rest share a staggered last turn.
-     */
-    private static final int TURNS_MAX = 10;
+    /** How long a node leaves the founding to a lower address after that one's last message. Spans several probes. */
+    private static final Duration DEFERRAL = Duration.ofSeconds(5);
+
+    private static final long NEVER = Long.MAX_VALUE;
 
     /** A join that has not completed in this time is abandoned, and the node joins the next member that responds. */
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
@@ -42,7 +41,7 @@ final class ClusterSearch {
 
     private final NodeId self;
     private final MembershipSettings settings;
-    private final Duration firstSeedWait;
+    private final Duration seedWait;
     private final JoinAddresses joinAddresses;
     private final SortedMap<String, NodeId> roots;
     private final Effects<MembershipEffect> effects;
@@ -54,9 +53,7 @@ final class ClusterSearch {
     /** By address: a message that says whether that node or this one must be upgraded. Each is logged once. */
     private final TreeMap<String, String> incompatible = new TreeMap<>();
     /** The candidates that have responded that they are in no cluster. */
-    private final Set<String> clusterless = new TreeSet<>();
-    /** When each seed whose turn precedes this node's was first seen searching. */
-    private final TreeMap<String, Long> deferringSince = new TreeMap<>();
+    private final TreeSet<String> clusterless = new TreeSet<>();
 
     /** The addresses at which the cluster may be, the most likely first. */
     private List<String> candidates = List.of();
@@ -67,9 +64,16 @@ final class ClusterSearch {
     private boolean cutOffFromMajority;
     private boolean founded;
     private boolean targetTimedOut;
-    private boolean foundingPostponed;
+    /** Whether this node is among its own seeds, or another node is looking for its cluster here. */
+    private boolean isSeed;
+
     private long searchStartNanos;
-    private long turnsBeganNanos;
+    /** When a starting node stops waiting for silent candidates. */
+    private long foundingDueNanos;
+    /** When a former member began to wait before founding, or a starting node began to wait only for a lower address. */
+    private long waitStartNanos;
+
+    private long deferUntilNanos;
     private long diagnosedNanos;
     private long warnedNanos;
     private long warningIntervalNanos;
@@ -79,23 +83,24 @@ final class ClusterSearch {
     private long quarantinedNanos;
 
     /**
-     * @param firstSeedWait how long the first seed waits for a response before it founds the cluster
+     * @param seedWait how long a seed waits for a response before it founds the cluster
      * @param roots a live view of the root of each group; the root of the first group founds the cluster after a downing
      */
     ClusterSearch(
             NodeId self,
             MembershipSettings settings,
-            Duration firstSeedWait,
+            Duration seedWait,
             JoinAddresses joinAddresses,
             SortedMap<String, NodeId> roots,
             Effects<MembershipEffect> effects) {
         this.self = self;
         this.settings = settings;
-        this.firstSeedWait = firstSeedWait;
+        this.seedWait = seedWait;
         this.joinAddresses = joinAddresses;
         this.roots = roots;
         this.effects = effects;
-        this.foundingCheck = new FoundingCheck(settings.foundAfter(), joinAddresses.expectsCluster(), effects);
+        this.foundingCheck = new FoundingCheck(
+                settings.foundAfter(), seed -> joinAddresses.formerCount() > 0 || isLower(seed), effects);
         this.probes = new ProbeSchedule(
                 settings.probeInterval(), 31 * self.incarnation() + self.name().hashCode(), effects);
     }
@@ -108,20 +113,23 @@ final class ClusterSearch {
         joinRequestedNanos = null;
         quarantinedAddress = null;
         clusterless.clear();
-        deferringSince.clear();
         obstacles.clear();
-        foundingPostponed = false;
+        isSeed = false;
         foundingCheck.reset();
         searchStartNanos = nowNanos;
-        turnsBeganNanos = nowNanos;
+        foundingDueNanos = joinAddresses.formerCount() > 0
+                ? nowNanos + settings.foundAfter().toNanos() + ProbeSchedule.passNanos(joinAddresses.formerCount())
+                : NEVER;
+        waitStartNanos = nowNanos;
+        deferUntilNanos = nowNanos;
         warnedNanos = nowNanos;
         warningIntervalNanos = settings.warningInterval().toNanos();
         diagnosedNanos = nowNanos
                 + FIRST_DIAGNOSIS_DELAY.toNanos()
                 - settings.warningInterval().toNanos();
         probes.reset(nowNanos);
-        refreshCandidates();
-        if (candidates.isEmpty()) {
+        refreshCandidates(nowNanos);
+        if (candidates.isEmpty() && !joinAddresses.awaitsDiscovery()) {
             foundCluster();
         } else {
             probes.probe(nowNanos, candidates);
@@ -148,10 +156,10 @@ final class ClusterSearch {
         cutOffFromMajority = true;
     }
 
-    /** Delays a former member's founding turn. A starting node needs no delay, as it checks its seeds' ports first. */
+    /** Delays the founding by a former member. A starting node needs no delay, as it checks its seeds' ports first. */
     void postponeRefounding(long nanos) {
         if (wasMember) {
-            turnsBeganNanos += nanos;
+            waitStartNanos += nanos;
         }
     }
 
@@ -181,33 +189,34 @@ final class ClusterSearch {
             if (searching) {
                 joinIfDue(nowNanos, address);
             }
+            return;
+        }
+        if (!isResponse) {
+            becomeSeed(nowNanos);
         } else if (candidateSet.contains(address)) {
-            if (isResponse) {
-                clusterless.add(address);
-            }
-            deferToEarlierSeed(nowNanos, address);
+            clusterless.add(address);
+        }
+        // Defer only to candidates: this node's probes make them seeds, whereas another prober may never found a
+        // cluster.
+        if (candidateSet.contains(address) && isLower(address)) {
+            deferUntilNanos = nowNanos + DEFERRAL.toNanos();
         }
     }
 
-    /**
-     * Restarts this node's wait before founding if an earlier seed is also searching, because that seed will found the
-     * cluster. Stops doing so after a time that differs between nodes, because the other node may have a different list
-     * of seeds and be waiting for this node.
-     */
-    private void deferToEarlierSeed(long nowNanos, String address) {
-        if (!wasMember && joinAddresses.isEarlierSeed(address)) {
-            long since = deferringSince.computeIfAbsent(address, _ -> nowNanos);
-            if (nowNanos - since < settings.foundAfter().toNanos() + staggerNanos(self, settings.foundAfter())) {
-                turnsBeganNanos = nowNanos;
-            }
-        }
+    private boolean isLower(String address) {
+        return address.compareTo(self.address()) < 0;
+    }
+
+    private void becomeSeed(long nowNanos) {
+        isSeed = true;
+        foundingDueNanos = Math.min(foundingDueNanos, nowNanos + seedWait.toNanos());
     }
 
     /** Requests a join. Until a target times out, other addresses are ignored, as the former cluster responds too. */
     private void joinIfDue(long nowNanos, String address) {
         boolean wanted = targetAddress == null || targetTimedOut || address.equals(targetAddress);
         boolean due = joinRequestedNanos == null || nowNanos - joinRequestedNanos >= JOIN_TIMEOUT.toNanos();
-        if (!founded && wanted && due && candidateSet.contains(address)) {
+        if (!founded && wanted && due) {
             joinRequestedNanos = nowNanos;
             effects.add(new MembershipEffect.Join(address));
         }
@@ -255,10 +264,7 @@ final class ClusterSearch {
 
     /** Called periodically while the node is not a member. */
     void tick(long nowNanos) {
-        if (wasMember) {
-            // The roots may have changed.
-            refreshCandidates();
-        }
+        refreshCandidates(nowNanos);
         long waited = nowNanos - searchStartNanos;
         if (targetAddress != null
                 && !targetTimedOut
@@ -285,21 +291,37 @@ final class ClusterSearch {
     }
 
     private void foundIfDue(long nowNanos) {
-        if (founded || nowNanos - turnsBeganNanos < foundingDelayNanos() || hasRecentMemberResponse(nowNanos)) {
-            return;
-        }
-        // If this node was a member, it has kept its address and responses reach it, so no ports need to be checked.
-        FoundingCheck.Verdict verdict =
-                foundingCheck.decide(nowNanos, wasMember ? List.of() : seedsPossiblyInCluster());
-        if (verdict == FoundingCheck.Verdict.HOLD) {
-            foundingPostponed = true;
-        } else if (verdict == FoundingCheck.Verdict.CLEAR && foundingPostponed) {
-            // The same check might have held back other seeds, so restart the turns instead of all founding at once.
-            foundingPostponed = false;
-            turnsBeganNanos = nowNanos;
-        } else if (verdict == FoundingCheck.Verdict.CLEAR) {
+        // A former member has kept its address and responses reach it, so it need not check any ports.
+        if (!founded
+                && (wasMember
+                        ? nowNanos - waitStartNanos >= refoundingDelayNanos() && !hasRecentMemberResponse(nowNanos)
+                        : mayFoundAtStart(nowNanos))) {
             foundCluster();
         }
+    }
+
+    private boolean mayFoundAtStart(long nowNanos) {
+        if (nowNanos >= deferUntilNanos) {
+            // A lower address that has fallen silent may have founded a cluster since its last response.
+            clusterless.headSet(self.address()).clear();
+        }
+        boolean isDue =
+                nowNanos >= foundingDueNanos || (isSeed && candidates.stream().allMatch(this::hasNoCluster));
+        FoundingCheck.Verdict verdict = isDue && !joinAddresses.awaitsDiscovery() && !hasRecentMemberResponse(nowNanos)
+                ? foundingCheck.decide(nowNanos, seedsPossiblyInCluster())
+                : FoundingCheck.Verdict.HOLD;
+        if (verdict == FoundingCheck.Verdict.HOLD) {
+            waitStartNanos = nowNanos;
+        }
+        // The deferral is limited, because a node of 0.3.0 founds no cluster unless it is among its own seeds.
+        long deferralMaxNanos = settings.foundAfter().toNanos() + staggerNanos(self, settings.foundAfter());
+        return verdict == FoundingCheck.Verdict.CLEAR
+                && (nowNanos >= deferUntilNanos || nowNanos - waitStartNanos >= deferralMaxNanos);
+    }
+
+    /** Whether the node at this address has responded, and has no cluster that this node could join. */
+    private boolean hasNoCluster(String address) {
+        return clusterless.contains(address) || incompatible.containsKey(address);
     }
 
     /**
@@ -312,8 +334,10 @@ final class ClusterSearch {
         return candidates.stream()
                 .limit(Math.min(
                         PORT_CHECKS_MAX,
-                        Math.max(DIAGNOSES_MAX, joinAddresses.seeds().size())))
-                .filter(address -> !clusterless.contains(address) && !incompatible.containsKey(address))
+                        Math.max(
+                                DIAGNOSES_MAX,
+                                joinAddresses.seeds(this::hasNoCluster).size())))
+                .filter(address -> !hasNoCluster(address))
                 .filter(address -> mostCannotAdmit || !obstacles.containsKey(address))
                 .toList();
     }
@@ -335,44 +359,38 @@ final class ClusterSearch {
                         <= 2 * settings.probeInterval().toNanos();
     }
 
-    private void refreshCandidates() {
+    private void refreshCandidates(long nowNanos) {
         Set<String> all = new LinkedHashSet<>();
         if (targetAddress != null) {
             all.add(targetAddress);
         }
-        all.addAll(wasMember ? joinAddresses.forRejoin(roots.values()) : joinAddresses.forStart());
+        all.addAll(joinAddresses.candidates(wasMember ? roots.values() : List.of(), this::hasNoCluster));
         all.remove(self.address());
         candidateSet = all;
         candidates = List.copyOf(all);
+        clusterless.retainAll(all);
+        if (joinAddresses.isOwnSeed() && !joinAddresses.awaitsDiscovery()) {
+            becomeSeed(nowNanos);
+        }
     }
 
-    /** How long this node waits before it founds a cluster; {@code Long.MAX_VALUE} if it never does. */
-    private long foundingDelayNanos() {
+    /** The addresses at which this node is looking, or last looked, for a cluster. */
+    List<String> candidates() {
+        return candidates;
+    }
+
+    /** How long a node that has lost its cluster waits before it founds one. */
+    private long refoundingDelayNanos() {
         long foundAfterNanos = settings.foundAfter().toNanos();
-        long turnNanos = foundAfterNanos / 3;
-        if (!wasMember && joinAddresses.isFirstSeed()) {
-            // The first seed need not wait if all others are in no cluster, or are incompatible.
-            return candidates.stream()
-                            .allMatch(address -> clusterless.contains(address) || incompatible.containsKey(address))
-                    ? 0
-                    : firstSeedWait.toNanos();
-        }
-        long staggered = staggerNanos(self, settings.foundAfter());
-        if (!wasMember) {
-            int turn = joinAddresses.foundingTurn().orElse(0);
-            return turn == 0
-                    ? Long.MAX_VALUE
-                    : turn <= TURNS_MAX ? turn * turnNanos : TURNS_MAX * turnNanos + staggered;
-        }
         // A node that was cut off has already waited while it could not reach the majority.
-        long rootWaitNanos = cutOffFromMajority ? turnNanos : foundAfterNanos;
+        long rootWaitNanos = cutOffFromMajority ? foundAfterNanos / 3 : foundAfterNanos;
         if (roots.isEmpty() || roots.values().iterator().next().isEdge()) {
             // No root will found a cluster, because an edge node never does. A node whose target has vanished waits
             // longer, to try all other candidates.
-            return (targetTimedOut ? 2 * foundAfterNanos : rootWaitNanos) + staggered;
+            return (targetTimedOut ? 2 * foundAfterNanos : rootWaitNanos) + staggerNanos(self, settings.foundAfter());
         }
         // Only the root founds. Compare names, because a node that has rejoined a group has a new incarnation there.
-        return self.name().equals(roots.values().iterator().next().name()) ? rootWaitNanos : Long.MAX_VALUE;
+        return self.name().equals(roots.values().iterator().next().name()) ? rootWaitNanos : NEVER;
     }
 
     /** A fraction of the duration that depends on the node's name, so that nodes do not all act at once. */
@@ -395,8 +413,9 @@ final class ClusterSearch {
                 + describeObstacles().map(known -> ". " + known).orElse("")
                 + (advertisesLoopbackToRemotePeer(candidates) ? ", but " + loopbackAdvice() : "")
                 + describeSeedsWithOpenPorts(nowNanos)
-                + ". Check that banyan.seed-nodes lists a running node, as the exact host:port that it"
-                + " advertises, and that both nodes have certificates from the same CA or both have none"
+                + (joinAddresses.awaitsDiscovery() ? ". The application's discovery has not returned a list yet" : "")
+                + ". Check that banyan.seed-nodes lists a running node, as the host:port that it advertises or a"
+                + " name for that address, and that both nodes have certificates from the same CA or both have none"
                 + " (banyan.security)";
     }
 

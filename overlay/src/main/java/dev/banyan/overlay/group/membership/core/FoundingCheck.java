@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ final class FoundingCheck {
     private static final long RESULT_VALID_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final long foundAfterNanos;
-    private final boolean expectsCluster;
+    private final Predicate<String> mayHaveFounded;
     private final Effects<MembershipEffect> effects;
     private final Set<String> pendingChecks = new TreeSet<>();
     private final TreeMap<String, PortState> portStates = new TreeMap<>();
@@ -42,10 +43,10 @@ final class FoundingCheck {
     private @Nullable Long waitStartNanos;
     private long checkedNanos;
 
-    /** @param expectsCluster false for a first seed that remembers no members; then only an open port delays it */
-    FoundingCheck(Duration foundAfter, boolean expectsCluster, Effects<MembershipEffect> effects) {
+    /** @param mayHaveFounded whether the node waits for this seed's name to resolve; for others, only an open port delays it */
+    FoundingCheck(Duration foundAfter, Predicate<String> mayHaveFounded, Effects<MembershipEffect> effects) {
         this.foundAfterNanos = foundAfter.toNanos();
-        this.expectsCluster = expectsCluster;
+        this.mayHaveFounded = mayHaveFounded;
         this.effects = effects;
     }
 
@@ -71,9 +72,10 @@ final class FoundingCheck {
         if (!pendingChecks.isEmpty()) {
             return Verdict.PENDING;
         }
-        boolean awaitsDns = expectsCluster && nowNanos - waitStart < foundAfterNanos;
+        boolean awaitsDns = nowNanos - waitStart < foundAfterNanos;
         boolean hold = silentSeeds.stream()
-                .anyMatch(seed -> isOpen(seed) || (awaitsDns && portStates.get(seed) == PortState.UNCERTAIN));
+                .anyMatch(seed -> isOpen(seed)
+                        || (awaitsDns && portStates.get(seed) == PortState.UNCERTAIN && mayHaveFounded.test(seed)));
         return hold ? Verdict.HOLD : Verdict.CLEAR;
     }
 

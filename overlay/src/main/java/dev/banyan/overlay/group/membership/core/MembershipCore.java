@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A searching node probes its seeds and the members that it has known ({@link ProbeSchedule}), and joins the
  *       first compatible node that is in a cluster.
- *   <li>If it finds no cluster at startup, the seeds and former members take turns to found one. A silent seed that may be running
- *       postpones this ({@link FoundingCheck}).
+ *   <li>If it finds no cluster at startup, the seed with the lowest address founds one. A node is a seed if it is on its
+ *       own list, or if another node probes it. Any other node keeps waiting, except that a former member founds a
+ *       cluster after {@code found-after}. A silent seed that may be running postpones this ({@link FoundingCheck}).
  *   <li>If it finds no cluster after a downing, the root of the tree founds one, because each partition has exactly one root. A
  *       node in no group founds one itself, after a staggered delay.
  *   <li>A member probes the known addresses outside its cluster, a few at a time. When two clusters meet, the members
@@ -79,6 +80,7 @@ public final class MembershipCore {
     private int groupQueryRounds;
     private long rebuildStartNanos;
     private long probedNanos;
+    private long joinedNanos;
     private long downSelfAtNanos;
     private long nameConflictSinceNanos = Long.MAX_VALUE;
     private long lastAdvanceNanos;
@@ -89,15 +91,32 @@ public final class MembershipCore {
      * Creates the core. If there are neither seeds nor former members, the node founds a cluster when it starts.
      *
      * @param former the control addresses of the members that the node's previous incarnation knew
-     * @param firstSeedWait how long the first seed waits for a response before it founds the cluster
+     * @param seedWait how long a seed waits for a response before it founds the cluster
      */
     public MembershipCore(
-            NodeId self, List<String> seeds, List<String> former, MembershipSettings settings, Duration firstSeedWait) {
+            NodeId self, SeedList seeds, List<String> former, MembershipSettings settings, Duration seedWait) {
         this.self = self;
         this.settings = settings;
         this.joinAddresses = new JoinAddresses(self, seeds, former, settings.rememberedMembers());
-        this.search = new ClusterSearch(self, settings, firstSeedWait, joinAddresses, roots, effects);
+        this.search = new ClusterSearch(self, settings, seedWait, joinAddresses, roots, effects);
         this.downing = new Downing(settings.downAfter());
+    }
+
+    /** Sets the result of the latest lookup, which the next {@link #started} or {@link #tick} uses. */
+    public void setSeeds(SeedList seeds) {
+        joinAddresses.setSeeds(seeds);
+    }
+
+    /** How soon the seeds should be looked up again: {@code whileSearching}, until the node has settled in a cluster. */
+    public Duration lookupInterval(long nowNanos, Duration whileSearching) {
+        return inCluster && !isRecentFounder(nowNanos) ? settings.probeInterval() : whileSearching;
+    }
+
+    /** Nodes that start together with different seeds can found several clusters, which should merge while they are small. */
+    private boolean isRecentFounder(long nowNanos) {
+        return search.hasFounded()
+                && !hasEverRebuilt
+                && nowNanos - joinedNanos < settings.probeInterval().toNanos();
     }
 
     /** A new ActorSystem has started, which is in no cluster. */
@@ -130,6 +149,7 @@ public final class MembershipCore {
         peers.forEach(joinAddresses::remember);
         if (isMember && !inCluster) {
             inCluster = true;
+            joinedNanos = nowNanos;
             probedNanos = nowNanos;
             if (hasEverRebuilt) {
                 effects.add(new MembershipEffect.Restored(peers.size() + 1, nowNanos - rebuildStartNanos));
@@ -291,7 +311,8 @@ public final class MembershipCore {
             moveReason = "another partition of the cluster is larger: " + other.members() + " members at " + address
                     + ", " + size().members() + " in this one";
             // Staggered, so that the members of a large partition do not all leave it at once.
-            downSelfAtNanos = nowNanos + ClusterSearch.staggerNanos(self, settings.probeInterval());
+            downSelfAtNanos =
+                    nowNanos + (peers.isEmpty() ? 0 : ClusterSearch.staggerNanos(self, settings.probeInterval()));
         }
         return effects.take();
     }
@@ -338,10 +359,11 @@ public final class MembershipCore {
 
     /**
      * Returns the size of this node's cluster, counting only reachable members so that no node moves to a dead cluster. The size
-     * is 0 while this node is outside a cluster, or about to leave it.
+     * is 0 while this node is outside a cluster, or about to leave it. A node that is admitted but not up yet counts as inside:
+     * while a dead member is undetected nobody becomes up, so such nodes can be the only ones left to admit others.
      */
     public ClusterSize size() {
-        if (leaving || rebuilding || moveReason != null || (!inCluster && !search.hasFounded())) {
+        if (leaving || rebuilding || moveReason != null || (!inCluster && !search.hasFounded() && peers.isEmpty())) {
             return new ClusterSize(0, self.address());
         }
         int members = 1;
@@ -426,16 +448,18 @@ public final class MembershipCore {
 
     private void probeOtherPartitions(long nowNanos) {
         if (nowNanos - probedNanos < settings.probeInterval().toNanos()) {
+            if (isRecentFounder(nowNanos) && !seedsOutsideCluster().isEmpty()) {
+                effects.add(new MembershipEffect.Probe(
+                        seedsOutsideCluster().stream().limit(PROBED_AT_ONCE).toList()));
+            }
             return;
         }
         probedNanos = nowNanos;
-        List<String> outsideAddresses = joinAddresses.forRejoin(roots.values()).stream()
+        List<String> outsideAddresses = joinAddresses.candidates(roots.values(), peerAddresses::contains).stream()
                 .filter(address -> !peerAddresses.contains(address))
                 .toList();
         Set<String> probed = new LinkedHashSet<>();
-        List<String> seeds = joinAddresses.seeds().stream()
-                .filter(outsideAddresses::contains)
-                .toList();
+        List<String> seeds = seedsOutsideCluster();
         if (!seeds.isEmpty() && outsideAddresses.size() > 2 * PROBED_AT_ONCE) {
             // A seed that has lost its state founds a cluster of its own, so probe one seed in every round, however
             // many addresses there are.
@@ -459,6 +483,17 @@ public final class MembershipCore {
                 effects.add(new MembershipEffect.CheckPorts(addressesToCheck));
             }
         }
+    }
+
+    private List<String> seedsOutsideCluster() {
+        return joinAddresses.seeds(peerAddresses::contains).stream()
+                .filter(seed -> !peerAddresses.contains(seed) && !seed.equals(self.address()))
+                .toList();
+    }
+
+    /** See {@link ClusterSearch#candidates}. */
+    public List<String> candidates() {
+        return search.candidates();
     }
 
     /** Describes the search for the operator; empty if the node is a member. */

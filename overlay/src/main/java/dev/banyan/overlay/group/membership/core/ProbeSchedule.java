@@ -52,6 +52,11 @@ final class ProbeSchedule {
         this.effects = effects;
     }
 
+    /** The time for one pass through this many addresses. */
+    static long passNanos(int addressCount) {
+        return Math.max(0, addressCount - PROBED_AT_ONCE) * CHECK_INTERVAL_NANOS;
+    }
+
     void reset(long nowNanos) {
         checksInFlight.clear();
         openAddresses.clear();
@@ -101,9 +106,10 @@ final class ProbeSchedule {
         }
     }
 
-    /** A connection attempt has ended. */
+    /** A connection attempt has ended. It may be one of a {@link FoundingCheck}, which then waits for the probe's response. */
     void portChecked(long nowNanos, String address, boolean isOpen) {
-        if (checksInFlight.remove(address) && isOpen) {
+        checksInFlight.remove(address);
+        if (isOpen && !openAddresses.containsKey(address)) {
             if (openAddresses.size() >= OPEN_MAX) {
                 openAddresses.remove(openAddresses.keySet().iterator().next());
             }

@@ -2,8 +2,8 @@
  * Cluster membership as a pure state machine: where to join, when to found a cluster, and when to rebuild the control
  * plane.
  *
- * <p>To <i>found</i> a cluster is to start a new one as its first member. Seeds and former members may do so one after
- * another, each in its own time slot, or <i>turn</i>. To <i>rebuild</i> is to replace the ActorSystem that runs the cluster, the only one that this package refers to. A
+ * <p>To <i>found</i> a cluster is to start a new one as its first member.
+ * To <i>rebuild</i> is to replace the ActorSystem that runs the cluster, the only one that this package refers to. A
  * <i>discovery probe</i> asks another node which cluster it is in.
  *
  * <p>In: cluster events, discovery probes, the roots of the node's groups, time. Out:

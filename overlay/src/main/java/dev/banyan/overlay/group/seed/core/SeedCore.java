@@ -56,6 +56,7 @@ public final class SeedCore {
      *
      * @param linkAddress the node's own link address, which is skipped if it is among the seeds
      * @param seeds the configured link addresses; empty for a core node
+     * @param discovers whether the application supplies further seeds, so that an empty list is only temporary
      * @param remembered see {@link Actions#remember}
      * @param cluster empty for an edge node
      * @param metered the value of {@code banyan.link.metered}
@@ -63,6 +64,7 @@ public final class SeedCore {
     public record Start(
             String linkAddress,
             List<String> seeds,
+            boolean discovers,
             RememberedNetwork remembered,
             Optional<CoreCluster> cluster,
             boolean metered) {}
@@ -74,7 +76,6 @@ public final class SeedCore {
     private static final long ADMISSION_RETRY_MILLIS = 2_000;
 
     private final String linkAddress;
-    private final List<String> seeds;
     private final Optional<CoreCluster> cluster;
     private final RandomGenerator random;
     private final Actions actions;
@@ -93,6 +94,7 @@ public final class SeedCore {
     /** On an edge node: the core nodes that a seed has named most recently. */
     private List<CoreCluster.Core> learntCores = List.of();
 
+    private List<String> seeds;
     private long sequence;
 
     /** The sequence number of the latest check that the {@link NatTest} has asked for. */
@@ -102,19 +104,41 @@ public final class SeedCore {
 
     public SeedCore(Start start, RandomGenerator random, Actions actions) {
         this.linkAddress = start.linkAddress();
-        this.seeds = start.seeds().stream()
-                .filter(seed -> !seed.equals(linkAddress))
-                .distinct()
-                .toList();
+        this.seeds = withoutSelf(start.seeds());
+        boolean needsSeed = start.discovers() || !seeds.isEmpty();
         this.cluster = start.cluster();
         this.random = random;
         this.actions = actions;
         this.remembered = new RememberedContacts(start.remembered().contacts());
-        this.obstacles = new SeedObstacles(seeds);
+        this.obstacles = new SeedObstacles(seeds, needsSeed);
         this.nat = new NatTest(
-                cluster.isEmpty() && !seeds.isEmpty() && !linkAddress.equals(NodeId.OUTBOUND), start.metered(), random);
+                cluster.isEmpty() && needsSeed && !linkAddress.equals(NodeId.OUTBOUND), start.metered(), random);
         nat.presumePublicAddress(start.remembered().publicAddress());
         this.reportedPublicAddress = nat.publicAddress();
+    }
+
+    private List<String> withoutSelf(List<String> addresses) {
+        return addresses.stream()
+                .filter(seed -> !seed.equals(linkAddress))
+                .distinct()
+                .toList();
+    }
+
+    /** Replaces the seeds with the result of a lookup. If they differ, a node that is waiting asks again at once. */
+    public void setSeeds(long nowNanos, List<String> addresses) {
+        List<String> latest = withoutSelf(addresses);
+        if (!latest.equals(seeds)) {
+            seeds = latest;
+            obstacles.setSeeds(latest);
+            polling.seedsChanged(nowNanos);
+            searches.values().forEach(search -> search.seedsChanged(nowNanos));
+            tick(nowNanos);
+        }
+    }
+
+    /** Whether this edge node waits for a seed to respond, or to name members of a group. */
+    public boolean isWaiting() {
+        return obstacles.isWaiting();
     }
 
     /** An edge node has started. While in no group, it polls its seeds, and logs a message if none would admit it. */
@@ -246,7 +270,7 @@ public final class SeedCore {
     }
 
     private void advanceNatTest(long nowNanos) {
-        if (nat.tick(nowNanos)) {
+        if (nat.tick(nowNanos) && !seeds.isEmpty()) {
             natSequence = ++sequence;
             actions.ask(
                     SeedAddress.configured(seeds.get(random.nextInt(seeds.size()))),

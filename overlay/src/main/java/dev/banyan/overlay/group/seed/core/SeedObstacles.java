@@ -30,7 +30,8 @@ final class SeedObstacles {
         }
     }
 
-    private final List<String> seeds;
+    private final boolean needsSeed;
+    private List<String> seeds;
 
     /** The configured seeds whose latest request has failed, by address. */
     private final TreeMap<String, Obstacle> obstacles = new TreeMap<>();
@@ -47,8 +48,15 @@ final class SeedObstacles {
 
     private long cutOffIntervalNanos;
 
-    SeedObstacles(List<String> seeds) {
+    SeedObstacles(List<String> seeds, boolean needsSeed) {
         this.seeds = seeds;
+        this.needsSeed = needsSeed;
+    }
+
+    /** A former seed counts as responding until a current one is asked, because a member has no reason to ask. */
+    void setSeeds(List<String> latest) {
+        seeds = latest;
+        obstacles.keySet().retainAll(latest);
     }
 
     /** Sets whether the node is waiting for a seed to name members of a group. */
@@ -68,6 +76,7 @@ final class SeedObstacles {
 
     void recordFailure(long nowNanos, String address, String cause, SeedFailure failure) {
         if (seeds.contains(address)) {
+            responding.retainAll(seeds);
             responding.remove(address);
             Obstacle before = obstacles.put(address, new Obstacle(cause, failure));
             if (isWaiting() && failure == SeedFailure.REJECTED && (before == null || before.failure() != failure)) {
@@ -96,12 +105,13 @@ final class SeedObstacles {
         obstacles.remove(address);
         if (seeds.contains(address)) {
             cutOffWarningNanos = TreeProtocol.NEVER;
+            responding.retainAll(seeds);
             responding.add(address);
         }
     }
 
     boolean hasRespondingSeed() {
-        return seeds.isEmpty() || !responding.isEmpty();
+        return !needsSeed || !responding.isEmpty();
     }
 
     long nextWakeNanos() {
@@ -149,6 +159,9 @@ final class SeedObstacles {
     }
 
     private String causes() {
+        if (seeds.isEmpty()) {
+            return "it knows no seed";
+        }
         return seeds.stream()
                 .limit(SEEDS_SHOWN)
                 .map(seed -> {

@@ -22,6 +22,13 @@ final class SeedPolling {
         dueNanos = nowNanos + intervalNanos;
     }
 
+    void seedsChanged(long nowNanos) {
+        latestSequenceBySeed.clear();
+        if (isStarted()) {
+            dueNanos = nowNanos;
+        }
+    }
+
     boolean isStarted() {
         return dueNanos != TreeProtocol.NEVER;
     }

@@ -146,6 +146,13 @@ final class SeedSearch {
         foundingDueNanos = TreeProtocol.NEVER;
     }
 
+    void seedsChanged(long nowNanos) {
+        if (isWaitingForSeeds()) {
+            round = 0;
+            nextRoundNanos = nowNanos;
+        }
+    }
+
     long nextWakeNanos() {
         return Math.min(nextRoundNanos, foundingDueNanos);
     }

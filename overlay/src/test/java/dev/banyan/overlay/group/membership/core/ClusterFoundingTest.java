@@ -4,6 +4,7 @@ import static dev.banyan.overlay.group.membership.core.TestMembership.SETTINGS;
 import static dev.banyan.overlay.group.membership.core.TestMembership.starting;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which node founds the cluster, and when. */
 class ClusterFoundingTest {
@@ -57,23 +60,22 @@ class ClusterFoundingTest {
     }
 
     @Test
-    void seedsTakeTurnsAgainWhenASilentSeedHasStopped() {
-        assertThat(THREE)
-                .map(self -> foundsAfter(starting(self, THREE), at -> at < 60 ? PortState.OPEN : PortState.CLOSED))
-                .containsExactly(63, 67, 71);
+    void aSeedFoundsTheClusterOnceASilentSeedHasStopped() {
+        assertThat(foundsAfter(starting("b:1", THREE), at -> at < 60 ? PortState.OPEN : PortState.CLOSED))
+                .isEqualTo(60);
     }
 
     @Test
     void aListenerThatNeverRespondsDelaysAColdStartForALimitedTime() {
         assertThat(foundsAfter(starting("a:1", THREE), second -> PortState.OPEN))
-                .isEqualTo(3 + 150 + 3);
+                .isEqualTo(3 + 150);
     }
 
     @Test
-    void onlyANewFirstSeedDoesNotWaitForNamesToResolve() {
+    void onlyANewSeedWithTheLowestAddressDoesNotWaitForNamesToResolve() {
         assertThat(List.of(starting("a:1", THREE), starting("a:1", THREE, "b:1"), starting("b:1", THREE)))
                 .map(seed -> foundsAfter(seed, second -> PortState.UNCERTAIN))
-                .containsExactly(3, 3 + 15 + 3, 5 + 15 + 5);
+                .containsExactly(3, 3 + 15, 3 + 15);
     }
 
     @Test
@@ -90,23 +92,69 @@ class ClusterFoundingTest {
     }
 
     @Test
-    void seedsFoundTheClusterOneAfterTheOtherSoThatOneOfThemIsEnough() {
-        List<String> seeds = List.of("a:1", "b:1", "c:1");
-        assertThat(foundsAfter(starting("a:1", seeds)))
-                .as("the others may have been slow")
-                .isEqualTo(3);
-        assertThat(foundsAfter(starting("b:1", seeds))).isEqualTo(5);
-        assertThat(foundsAfter(starting("c:1", seeds))).isEqualTo(10);
-        assertThat(foundsAfter(starting("x:1", seeds))).as("a newcomer").isZero();
+    void anySeedFoundsTheClusterIfTheOthersAreDown() {
+        assertThat(THREE).map(self -> foundsAfter(starting(self, THREE))).containsExactly(3, 3, 3);
     }
 
     @Test
-    void membersOfAFormerLifeFindEachOtherWithoutAnySeed() {
-        assertThat(foundsAfter(starting("d:1", List.of("a:1"), "c:1", "a:1"))).isEqualTo(10);
-        assertThat(foundsAfter(starting("c:1", List.of("a:1"), "a:1", "d:1"))).isEqualTo(5);
+    void aNodeThatIsNobodysSeedWaitsEvenIfItHasTheLowestAddress() {
+        MembershipCore newcomer = starting("0:1", THREE);
+        THREE.forEach(seed -> newcomer.probeAnswered(0, seed, new ClusterSize(0, seed)));
+
+        assertThat(foundsAfter(newcomer)).isZero();
+    }
+
+    @Test
+    void aProbeMakesANodeASeed() {
+        MembershipCore unlisted = starting("x:1", THREE);
+        assertThat(IntStream.range(1, 100)).noneMatch(at -> foundsAt(unlisted, at, PortState.CLOSED));
+
+        unlisted.probedBy(TimeUnit.SECONDS.toNanos(100), "y:1", new ClusterSize(0, "y:1"));
+
+        assertThat(IntStream.range(101, 200).filter(at -> foundsAt(unlisted, at, PortState.CLOSED)))
+                .containsExactly(103);
+    }
+
+    @Test
+    void aFormerMemberFoundsTheClusterWithoutAnySeed() {
+        assertThat(foundsAfter(starting("d:1", List.of("a:1"), "c:1", "a:1"))).isEqualTo(15);
         assertThat(foundsAfter(starting("d:1", List.of(), "c:1")))
                 .as("it founded the cluster")
                 .isEqualTo(3);
+    }
+
+    @Test
+    void noClusterIsFoundedUntilTheApplicationHasSuppliedItsSeeds() {
+        MembershipCore core = TestMembership.core(new NodeId("n", 1, "a:1"), List.of(), List.of());
+        core.setSeeds(SeedList.of(List.of(), true));
+        assertThat(core.started(0)).doesNotContain(new MembershipEffect.FoundCluster());
+        assertThat(foundsAfter(core)).isZero();
+        assertThat(core.describeWait(0)).contains("discovery has not returned a list");
+
+        core.setSeeds(SeedList.of(List.of(), false));
+
+        assertThat(foundsAt(core, 3600, PortState.CLOSED)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b:1", "10.0.0.2:1"})
+    void theOpenPortBehindASeedsOtherFormDoesNotDelayTheFounding(String advertised) {
+        MembershipCore first = starting("0:1", List.of("0:1", "b:1"));
+        first.setSeeds(new SeedList(
+                List.of(new SeedList.Seed("0:1", List.of()), new SeedList.Seed("b:1", List.of("10.0.0.2:1"))), false));
+        assertThat(first.tick(1)).containsExactly(new MembershipEffect.Probe(List.of("b:1", "10.0.0.2:1")));
+
+        first.probeAnswered(1, advertised, new ClusterSize(0, advertised));
+
+        assertThat(foundsAfter(first, second -> PortState.OPEN)).isEqualTo(1);
+    }
+
+    @Test
+    void theAddressOfANameThatAFormerMemberAdvertisedIsNotProbed() {
+        MembershipCore restarted = starting("x:1", List.of("b:1"), "b:1");
+        restarted.setSeeds(new SeedList(List.of(new SeedList.Seed("b:1", List.of("10.0.0.2:1"))), false));
+
+        assertThat(restarted.tick(1)).containsExactly(new MembershipEffect.Probe(List.of("b:1")));
     }
 
     @Test
@@ -121,7 +169,7 @@ class ClusterFoundingTest {
     }
 
     @Test
-    void theFirstSeedDoesNotWaitForOthersThatHaveNoClusterForIt() {
+    void theLowestSeedDoesNotWaitForOthersThatHaveNoClusterForIt() {
         MembershipCore first = starting("a:1", List.of("a:1", "b:1", "c:1"));
         first.probeAnswered(0, "b:1", new ClusterSize(0, "b:1"));
         first.incompatible("c:1", "c is too old: upgrade it");
@@ -129,17 +177,24 @@ class ClusterFoundingTest {
     }
 
     @Test
-    void aSeedLeavesFoundingToAnEarlierSeedThatStartsJustBeforeItsTurn() {
+    void aSeedLeavesTheFoundingToALowerAddressUntilThatHasStopped() {
         MembershipCore second = starting("b:1", THREE);
-        second.probeAnswered(TimeUnit.SECONDS.toNanos(4), "a:1", new ClusterSize(0, "a:1"));
-        second.probeAnswered(TimeUnit.SECONDS.toNanos(4), "c:1", new ClusterSize(0, "c:1"));
+        second.probedBy(TimeUnit.SECONDS.toNanos(2), "a:1", new ClusterSize(0, "a:1"));
 
-        assertThat(IntStream.range(5, 60).filter(at -> foundsAt(second, at, PortState.OPEN)))
-                .containsExactly(4 + 5);
+        assertThat(IntStream.range(3, 60).filter(at -> foundsAt(second, at, PortState.CLOSED)))
+                .containsExactly(2 + 5);
     }
 
     @Test
-    void anEarlierSeedThatKeepsSearchingDelaysFoundingForALimitedTime() {
+    void aLowerAddressThatFallsSilentButStillListensMayHaveFoundedACluster() {
+        MembershipCore second = starting("b:1", List.of("a:1", "b:1"));
+        second.probeAnswered(0, "a:1", new ClusterSize(0, "a:1"));
+
+        assertThat(IntStream.range(1, 120)).noneMatch(at -> foundsAt(second, at, PortState.OPEN));
+    }
+
+    @Test
+    void aLowerAddressThatKeepsSearchingDelaysFoundingForALimitedTime() {
         MembershipCore second = starting("b:1", THREE);
 
         int founded = foundsAfter(second, at -> {
@@ -147,7 +202,7 @@ class ClusterFoundingTest {
             return PortState.CLOSED;
         });
 
-        assertThat(founded).as("found-after, stagger and turn").isEqualTo(15 + 11 + 5);
+        assertThat(founded).as("the wait, found-after and the stagger").isEqualTo(2 + 15 + 11);
     }
 
     @Test
@@ -162,6 +217,6 @@ class ClusterFoundingTest {
     void anotherNodeThatLooksForAClusterIsNoAnswer() {
         MembershipCore second = starting("b:1", List.of("a:1", "b:1"));
         second.probeAnswered(TimeUnit.SECONDS.toNanos(2), "c:1", new ClusterSize(0, "c:1"));
-        assertThat(foundsAfter(second)).isEqualTo(5);
+        assertThat(foundsAfter(second)).isEqualTo(3);
     }
 }

@@ -1,7 +1,5 @@
 package dev.banyan.overlay.group.membership.core;
 
-import static dev.banyan.overlay.group.membership.core.TestMembership.FIRST_TURN;
-import static dev.banyan.overlay.group.membership.core.TestMembership.SETTINGS;
 import static dev.banyan.overlay.group.membership.core.TestMembership.starting;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,8 +20,7 @@ import org.junit.jupiter.api.Test;
 class MembershipCoreTest {
     private static final NodeId SELF = node("self", 9);
 
-    private final MembershipCore core =
-            new MembershipCore(SELF, List.of("s1:1", "s2:1"), List.of(), SETTINGS, FIRST_TURN);
+    private final MembershipCore core = TestMembership.core(SELF, List.of("s1:1", "s2:1"), List.of());
     private long nowNanos;
 
     private static NodeId node(String name, int number) {
@@ -112,33 +109,31 @@ class MembershipCoreTest {
         NodeId local = new NodeId("local", 1, "127.0.0.1:4711");
         String reason =
                 "but it advertises 127.0.0.1:4711, which is reachable only from this machine: set banyan.control.host";
-        MembershipCore unreachable =
-                new MembershipCore(local, List.of("127.0.0.1:1", "10.0.0.7:1"), List.of(), SETTINGS, FIRST_TURN);
+        MembershipCore unreachable = TestMembership.core(local, List.of("127.0.0.1:1", "10.0.0.7:1"), List.of());
         assertThat(unreachable.started(0))
                 .last()
                 .satisfies(warning -> assertThat(((MembershipEffect.Warn) warning).message())
                         .contains("node local", "10.0.0.7:1", reason));
         assertThat(unreachable.describeWait(0)).contains(reason);
 
-        MembershipCore amongNeighbours =
-                new MembershipCore(local, List.of("localhost:1", "[::1]:1"), List.of(), SETTINGS, FIRST_TURN);
+        MembershipCore amongNeighbours = TestMembership.core(local, List.of("localhost:1", "[::1]:1"), List.of());
         assertThat(amongNeighbours.started(0)).singleElement().isInstanceOf(MembershipEffect.Probe.class);
         assertThat(amongNeighbours.describeWait(0)).doesNotContain("127.0.0.1");
     }
 
     @Test
     void aNodeWithoutSeedsFoundsACluster() {
-        MembershipCore founder = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
+        MembershipCore founder = TestMembership.core(SELF, List.of(), List.of());
         assertThat(founder.started(0)).containsExactly(new MembershipEffect.FoundCluster());
-        MembershipCore onlySeed = new MembershipCore(SELF, List.of(SELF.address()), List.of(), SETTINGS, FIRST_TURN);
+        MembershipCore onlySeed = TestMembership.core(SELF, List.of(SELF.address()), List.of());
         assertThat(onlySeed.started(0)).containsExactly(new MembershipEffect.FoundCluster());
     }
 
     @Test
     void aLaterLifeAsksTheMembersThatTheFormerOneKnew() {
-        MembershipCore later = new MembershipCore(SELF, List.of("s1:1"), List.of("m1:1", "s1:1"), SETTINGS, FIRST_TURN);
+        MembershipCore later = TestMembership.core(SELF, List.of("s1:1"), List.of("m1:1", "s1:1"));
         assertThat(later.started(0)).containsExactly(new MembershipEffect.Probe(List.of("s1:1", "m1:1")));
-        MembershipCore founder = new MembershipCore(SELF, List.of(), List.of("m1:1"), SETTINGS, FIRST_TURN);
+        MembershipCore founder = TestMembership.core(SELF, List.of(), List.of("m1:1"));
         assertThat(founder.started(0)).containsExactly(new MembershipEffect.Probe(List.of("m1:1")));
     }
 
@@ -193,6 +188,8 @@ class MembershipCoreTest {
     @Test
     void pausesLongerAfterEachPassThroughTheRememberedAddresses() {
         MembershipCore starting = starting("z:1", List.of("a:1"), remembered(5));
+        // Keeps it from founding a cluster.
+        starting.setSeeds(SeedList.of(List.of("a:1"), true));
         // The attempt that the start has begun.
         starting.portChecked(0, "m10003:1", PortState.CLOSED);
         List<Integer> dials = IntStream.range(0, 40)
@@ -259,7 +256,7 @@ class MembershipCoreTest {
 
     @Test
     void aFounderThatWasDownedDoesNotFoundAnotherClusterAtOnce() {
-        MembershipCore founder = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
+        MembershipCore founder = TestMembership.core(SELF, List.of(), List.of());
         founder.started(0);
         founder.clusterChanged(0, true, List.of(peer(node("a", 1))));
         founder.selfRemoved(0);
@@ -273,7 +270,7 @@ class MembershipCoreTest {
         assertThat(pass(14)).isEmpty();
         assertThat(pass(10)).containsExactly(new MembershipEffect.FoundCluster());
 
-        MembershipCore other = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
+        MembershipCore other = TestMembership.core(SELF, List.of(), List.of());
         other.setRoots(Map.of("g", node("a", 1)));
         other.started(0);
         other.clusterChanged(0, true, List.of(peer(node("a", 1))));
@@ -298,11 +295,17 @@ class MembershipCoreTest {
         ClusterSize cluster = new ClusterSize(2, "s1:1");
         core.started(0);
         assertThat(core.probeAnswered(0, "s2:1", new ClusterSize(0, "s2:1"))).isEmpty();
-        assertThat(core.probeAnswered(0, "x:1", cluster)).as("a stranger").isEmpty();
         assertThat(core.probeAnswered(0, "s1:1", cluster)).containsExactly(new MembershipEffect.Join("s1:1"));
         assertThat(core.probeAnswered(1, "s2:1", cluster)).isEmpty();
         assertThat(core.probeAnswered(TimeUnit.SECONDS.toNanos(10), "s2:1", cluster))
                 .containsExactly(new MembershipEffect.Join("s2:1"));
+    }
+
+    @Test
+    void joinsAMemberThatHasThisNodeAmongItsSeeds() {
+        core.started(0);
+        assertThat(core.probedBy(0, "x:1", new ClusterSize(2, "x:1")))
+                .containsExactly(new MembershipEffect.Join("x:1"));
     }
 
     @Test
@@ -413,7 +416,7 @@ class MembershipCoreTest {
 
     /** A member whose cluster has given up a node at that address. */
     private static MembershipCore givingUp(String address, NodeId... others) {
-        MembershipCore member = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
+        MembershipCore member = TestMembership.core(SELF, List.of(), List.of());
         List<ClusterPeer> left = Stream.of(others).map(MembershipCoreTest::peer).toList();
         member.started(0);
         member.clusterChanged(
@@ -477,6 +480,14 @@ class MembershipCoreTest {
     }
 
     @Test
+    void aNodeThatIsAdmittedButNotUpYetDrawsNewcomers() {
+        core.started(0);
+        core.clusterChanged(0, false, List.of(peer(node("a", 1))));
+
+        assertThat(core.size()).isEqualTo(new ClusterSize(2, "host1:1"));
+    }
+
+    @Test
     void aMemberThatIsAboutToMoveDrawsNobody() {
         core.started(0);
         changed(node("a", 1));
@@ -496,8 +507,8 @@ class MembershipCoreTest {
 
     @Test
     void aMemberHailsInTurnWhomItKnowsOutsideItsCluster() {
-        MembershipCore many = new MembershipCore(
-                SELF, List.of("s1:1", "s2:1", "s3:1", "host1:1"), List.of("f1:1", "f2:1"), SETTINGS, FIRST_TURN);
+        MembershipCore many =
+                TestMembership.core(SELF, List.of("s1:1", "s2:1", "s3:1", "host1:1"), List.of("f1:1", "f2:1"));
         many.started(0);
         many.clusterChanged(0, true, List.of(peer(node("a", 1))));
         assertThat(probed(many, 10)).containsExactly("s1:1", "s2:1", "s3:1", "f1:1");

@@ -14,13 +14,16 @@ final class TestMembership {
             Duration.ofSeconds(30),
             100);
 
-    static final Duration FIRST_TURN = Duration.ofSeconds(3);
+    static final Duration SEED_WAIT = Duration.ofSeconds(3);
 
     private TestMembership() {}
 
+    static MembershipCore core(NodeId self, List<String> seeds, List<String> former) {
+        return new MembershipCore(self, SeedList.of(seeds, false), former, SETTINGS, SEED_WAIT);
+    }
+
     static MembershipCore starting(String self, List<String> seeds, String... former) {
-        MembershipCore starting =
-                new MembershipCore(new NodeId("n", 1, self), seeds, List.of(former), SETTINGS, FIRST_TURN);
+        MembershipCore starting = core(new NodeId("n", 1, self), seeds, List.of(former));
         starting.started(0);
         return starting;
     }

@@ -56,6 +56,30 @@ class SeedCoreTest {
     }
 
     @Test
+    void aWaitingNodeAsksNewSeedsAtOnceAndForgetsTheFormerOnes() {
+        SeedCore core = edgeNode(List.of("s:1"), List.of());
+        core.unreachable(now, "s:1", "connection refused", SeedFailure.DOWN);
+        run(core, 600);
+        requests.clear();
+
+        core.setSeeds(now, List.of("s:2", "s:3"));
+
+        assertThat(requests).extracting(request -> request.seed().address()).containsExactlyInAnyOrder("s:2", "s:3");
+        assertThat(core.describeWait(now)).contains("s:2").doesNotContain("s:1");
+    }
+
+    @Test
+    void aMemberNeedsNoResponseFromNewSeeds() {
+        SeedCore core = edgeNode(List.of("s:1"), List.of());
+        answer(core, 0, List.of(SEED));
+
+        core.setSeeds(now, List.of("s:2"));
+
+        assertThat(core.hasRespondingSeed()).isTrue();
+        assertThat(requests).hasSize(1);
+    }
+
+    @Test
     void aRootThatHasLostTheCoreNodesWarnsIfItsSeedsKeepFailing() {
         SeedCore core = edgeNode(List.of("s:1"), List.of());
         answer(core, 0, List.of(SEED));
@@ -359,14 +383,15 @@ class SeedCoreTest {
     }
 
     private SeedCore edgeNode(List<String> seeds, List<SeedAddress> remembered) {
-        SeedCore core = create(
-                new SeedCore.Start("host:0", seeds, new RememberedNetwork(remembered, ""), Optional.empty(), false));
+        SeedCore core = create(new SeedCore.Start(
+                "host:0", seeds, false, new RememberedNetwork(remembered, ""), Optional.empty(), false));
         core.joined(now, GROUP, SELF);
         return core;
     }
 
     private SeedCore coreNode() {
-        return create(new SeedCore.Start("core:7360", List.of(), RememberedNetwork.NONE, Optional.of(cluster), false));
+        return create(
+                new SeedCore.Start("core:7360", List.of(), false, RememberedNetwork.NONE, Optional.of(cluster), false));
     }
 
     private SeedCore create(SeedCore.Start start) {
