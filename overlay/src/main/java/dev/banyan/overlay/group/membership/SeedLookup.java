@@ -26,6 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SeedLookup {
     /**
+     * The sources of a node's seeds.
+     *
      * @param discovery the application's supplier of further seeds
      * @param ownHost the host that the node advertises
      * @param resolvesNames false if a proxy resolves them
