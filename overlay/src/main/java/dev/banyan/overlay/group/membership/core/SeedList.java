@@ -12,6 +12,8 @@ import java.util.function.Predicate;
  */
 public record SeedList(List<Seed> seeds, boolean awaitsDiscovery) {
     /**
+     * One seed, with the addresses of its name.
+     *
      * @param listed {@code host:port} as configured or supplied
      * @param resolved {@code address:port} for each address of a host name; empty for an IP address or an unknown name
      */
