@@ -1,5 +1,6 @@
 package dev.banyan.overlay;
 
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.NonBlockingThread;
 import java.time.Duration;
@@ -78,10 +79,13 @@ public final class Await {
             throw new OverlayException("the operation was cancelled", e);
         } catch (TimeoutException e) {
             throw new OverlayException(
-                    method + " timed out after " + Durations.format(timeout) + ": " + timeoutDetail.get(), e);
+                    Reason.TIMEOUT,
+                    method + " timed out after " + Durations.format(timeout) + ": " + timeoutDetail.get(),
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new OverlayException(method + " was interrupted; the operation may still complete", e);
+            throw new OverlayException(
+                    Reason.INTERRUPTED, method + " was interrupted; the operation may still complete", e);
         }
     }
 }

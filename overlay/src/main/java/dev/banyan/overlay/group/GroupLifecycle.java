@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.GroupMail;
@@ -54,7 +55,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         this.actor = new StreamingActor<>(this, wiring, host);
         actor.spawn(host.actors(), "streaming." + wiring.name());
         var _ = ended.thenRun(() -> placed.completeExceptionally(
-                new OverlayException("this node left group " + wiring.name() + " before it had joined the tree")));
+                new OverlayException(Reason.CLOSED, "this node left group " + wiring.name() + " before it had joined the tree")));
     }
 
     /** Starts looking for a position in the tree. Call once. */

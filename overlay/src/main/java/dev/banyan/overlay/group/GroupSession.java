@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.base.BufferPools;
@@ -204,12 +205,12 @@ public final class GroupSession<F extends GroupFeatures> implements GroupContext
             try {
                 query.accept(answer);
             } catch (RuntimeException e) {
-                answer.completeExceptionally(new OverlayException(INTERRUPTED, e));
+                answer.completeExceptionally(new OverlayException(Reason.CLOSED, INTERRUPTED, e));
                 throw e;
             }
         });
         if (!accepted) {
-            answer.completeExceptionally(new OverlayException(STOPPED));
+            answer.completeExceptionally(new OverlayException(Reason.CLOSED, STOPPED));
         }
         return answer;
     }

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Selector;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,8 +38,10 @@ public final class Recipients {
                 .map(Map.Entry::getKey)
                 .toList();
         if (matching.isEmpty()) {
-            throw new OverlayException("no member matches " + describe(criteria)
-                    + "; 'banyan member list' lists the labels (banyan.labels)");
+            throw new OverlayException(
+                    Reason.NO_SUCH_MEMBER,
+                    "no member matches " + describe(criteria)
+                            + "; 'banyan member list' lists the labels (banyan.labels)");
         }
         return matching;
     }
@@ -82,10 +85,12 @@ public final class Recipients {
                 .map(Map.Entry::getKey)
                 .toList();
         if (members.isEmpty()) {
-            throw new OverlayException("no member has the label " + label + " (banyan.labels); "
-                    + (name.endsWith("!")
-                            ? "to exclude members, use --where " + label
-                            : "'banyan member list' lists the labels"));
+            throw new OverlayException(
+                    Reason.NO_SUCH_MEMBER,
+                    "no member has the label " + label + " (banyan.labels); "
+                            + (name.endsWith("!")
+                                    ? "to exclude members, use --where " + label
+                                    : "'banyan member list' lists the labels"));
         }
         return members;
     }

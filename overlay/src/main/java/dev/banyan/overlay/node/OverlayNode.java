@@ -7,6 +7,7 @@ import dev.banyan.overlay.Metric;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TransferTracer;
@@ -536,7 +537,7 @@ public final class OverlayNode implements Overlay {
                             + " digit, was '" + group + "'");
         }
         if (shutdown.hasBegun()) {
-            throw new OverlayException("node " + name() + " has stopped; start a new one");
+            throw new OverlayException(Reason.CLOSED, "node " + name() + " has stopped; start a new one");
         }
         if (settings.stateDirectory().isPresent()) {
             NameRules.current().violation(group, groups.keySet()).ifPresent(rule -> {
@@ -630,7 +631,8 @@ public final class OverlayNode implements Overlay {
                     () -> {
                         synchronized (joinLock) {
                             if (next.isCancelled() || isStopped()) {
-                                throw new OverlayException("node " + name() + " has left group " + group);
+                                throw new OverlayException(
+                                        Reason.CLOSED, "node " + name() + " has left group " + group);
                             }
                             return newHost(true);
                         }

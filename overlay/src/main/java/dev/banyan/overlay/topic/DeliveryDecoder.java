@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
@@ -242,8 +243,7 @@ final class DeliveryDecoder<T> {
     }
 
     private OverlayException error(StreamState state, long number, String what, Exception cause) {
-        return new OverlayException(
-                "message " + number + " of publisher " + state.publisher + " on topic " + state.stream.topic() + " "
+        return new OverlayException(Reason.CODEC, "message " + number + " of publisher " + state.publisher + " on topic " + state.stream.topic() + " "
                         + what + ": " + cause.getMessage() + "; check that all members use the same codec",
                 cause);
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.BlockingPublisher;
@@ -62,8 +63,7 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
         // Try once more after the timeout: there may be room, as waiters wake only when the buffer is half empty.
         while (!offer.getAsBoolean()) {
             if (!inTime) {
-                throw new OverlayException(
-                        "the message was not published: the buffer of publisher " + publisher.name()
+                throw new OverlayException(Reason.BUFFER_FULL, "the message was not published: the buffer of publisher " + publisher.name()
                                 + " has been full for " + Durations.format(publisher.timeout())
                                 + "; look for a stalled subscriber in Group.journal(), or raise the timeout in PublisherOptions");
             }
@@ -79,8 +79,7 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
             return !publisher.addRoomWaiter(bytes, wake) || room.await(timeoutNanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new OverlayException(
-                    "the message was not published: the thread was interrupted while the buffer of publisher "
+            throw new OverlayException(Reason.INTERRUPTED, "the message was not published: the thread was interrupted while the buffer of publisher "
                             + publisher.name() + " was full",
                     e);
         } finally {

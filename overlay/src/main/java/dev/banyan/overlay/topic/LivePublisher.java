@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Headers;
@@ -150,7 +151,7 @@ final class LivePublisher<T> implements Publisher<T> {
         try {
             OutgoingMessage message = encode(value, headers);
             if (!offer(message, receipt)) {
-                throw new OverlayException("cannot publish " + message.bytes() + " bytes: the buffer of publisher "
+                throw new OverlayException(Reason.BUFFER_FULL, "cannot publish " + message.bytes() + " bytes: the buffer of publisher "
                         + name() + " is full; wait for acknowledgements, use the sink, or raise"
                         + " banyan.topic.publish-buffer (currently "
                         + wiring.settings().publishBufferBytes() + ")");
@@ -318,7 +319,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private void checkReceiptLimit() {
         int pending = receipts.size() + awaitingVerdictCount + (storedAcks == null ? 0 : storedAcks.pending());
         if (pending >= receiptsMax()) {
-            throw new OverlayException("cannot publish: publisher " + name() + " has " + pending
+            throw new OverlayException(Reason.BUFFER_FULL, "cannot publish: publisher " + name() + " has " + pending
                     + " unacknowledged messages; wait for acknowledgements, use the flow, or raise"
                     + " banyan.live.receipt-limit");
         }
@@ -388,7 +389,7 @@ final class LivePublisher<T> implements Publisher<T> {
             long now = wiring.runtime().nanoClock().getAsLong();
             failReceipts(
                     receipts.takeOverdue(now),
-                    waiting -> new OverlayException("no " + ack + " acknowledgement for message " + waiting.number()
+                    waiting -> new OverlayException(Reason.TIMEOUT, "no " + ack + " acknowledgement for message " + waiting.number()
                             + " of publisher " + name() + " within " + Durations.format(timeout)
                             + (withheldAck == null
                                     ? "; the message was published and may still reach all subscribers"
@@ -425,12 +426,11 @@ final class LivePublisher<T> implements Publisher<T> {
         if (verdict.problem().isPresent()) {
             String problem = verdict.problem().get();
             if (verdictError == null) {
-                verdictError = new OverlayException("a message of publisher " + name() + " " + problem);
+                verdictError = new OverlayException(Reason.NOT_ACKNOWLEDGED, "a message of publisher " + name() + " " + problem);
             }
             failReceipts(
                     waiting,
-                    next -> new OverlayException(
-                            "message " + next.number() + " of publisher " + name() + " " + problem));
+                    next -> new OverlayException(Reason.NOT_ACKNOWLEDGED, "message " + next.number() + " of publisher " + name() + " " + problem));
         } else if (!waiting.isEmpty() && awaitsStore.getAsBoolean()) {
             waiting.forEach(next -> awaitCopies(next, verdict));
         } else if (!waiting.isEmpty()) {
@@ -454,7 +454,7 @@ final class LivePublisher<T> implements Publisher<T> {
                         .completeExceptionally(
                                 storedCopies > 0
                                         ? failure
-                                        : new OverlayException(failure.getMessage() + NO_STORE_HINT));
+                                        : new OverlayException(failure.getMessage() + NO_STORE_HINT, failure));
             }
         });
         storedAcks.await(waiting.from(), waiting.number(), waiting.deadlineNanos() - timeout.toNanos(), copies);
@@ -479,8 +479,7 @@ final class LivePublisher<T> implements Publisher<T> {
         } else if (contact == GroupContact.MISSED || (stopReason.isPresent() && receipts.isIdle())) {
             failReceipts(
                     receipts.takeAll(),
-                    waiting -> new OverlayException(
-                            "message " + waiting.number() + " of publisher " + name() + " is lost: " + NO_CONTACT));
+                    waiting -> new OverlayException(Reason.NOT_ACKNOWLEDGED, "message " + waiting.number() + " of publisher " + name() + " is lost: " + NO_CONTACT));
         } else {
             if (withheldAck == null) {
                 wiring.runtime().timer().after(CONTACT_POLL, this::retryWithheld);
@@ -519,7 +518,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     private OverlayException stoppedError(String why) {
-        return new OverlayException("publisher " + name() + " has stopped: " + why + "; open a new one");
+        return new OverlayException(Reason.CLOSED, "publisher " + name() + " has stopped: " + why + "; open a new one");
     }
 
     String name() {

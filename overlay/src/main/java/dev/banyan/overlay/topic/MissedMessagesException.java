@@ -23,7 +23,7 @@ final class MissedMessagesException extends OverlayException {
     }
 
     private MissedMessagesException(String topic, Delivery.Gap<?> gap) {
-        super("a subscription to topic " + topic
+        super(Reason.MESSAGES_MISSED, "a subscription to topic " + topic
                 + (gap.marksInterruption()
                         ? " was interrupted, and may have missed messages"
                         : " missed messages " + gap.from() + " to " + gap.to() + " of publisher " + gap.publisher()

@@ -2,6 +2,7 @@ package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.engine.live.MessageFormat;
 import io.netty.buffer.ByteBuf;
@@ -23,15 +24,18 @@ record OutgoingMessage(byte[] headers, ByteBuffer value, int bytes) {
             encoded = codec.encode(value);
         } catch (IOException | RuntimeException e) {
             throw new OverlayException(
+                    Reason.CODEC,
                     "cannot publish to topic " + wiring.topic() + ": the value cannot be encoded: " + e.getMessage(),
                     e);
         }
         byte[] block = HeaderBlock.encode(headers);
         long bytes = (long) MessageFormat.HEADER_BYTES + block.length + encoded.remaining();
         if (bytes > wiring.settings().messageBytesMax()) {
-            throw new OverlayException("cannot publish to topic " + wiring.topic() + ": the message has " + bytes
-                    + " bytes and the limit is " + wiring.settings().messageBytesMax()
-                    + ", a quarter of banyan.live.window; raise that setting on all members, or send a file");
+            throw new OverlayException(
+                    Reason.TOO_LARGE,
+                    "cannot publish to topic " + wiring.topic() + ": the message has " + bytes
+                            + " bytes and the limit is " + wiring.settings().messageBytesMax()
+                            + ", a quarter of banyan.live.window; raise that setting on all members, or send a file");
         }
         return new OutgoingMessage(block, encoded, (int) bytes);
     }

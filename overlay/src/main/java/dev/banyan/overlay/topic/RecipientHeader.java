@@ -2,6 +2,7 @@ package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class RecipientHeader {
             return headers.with(HEADER, String.join(",", recipients));
         } catch (IllegalArgumentException e) {
             throw new OverlayException(
+                    Reason.TOO_LARGE,
                     "the message was not published because its recipient list does not fit into the headers: "
                             + e.getMessage(),
                     e);

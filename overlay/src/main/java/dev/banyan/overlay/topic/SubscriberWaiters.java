@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,8 +49,10 @@ final class SubscriberWaiters {
     }
 
     private OverlayException error(int count, String reasonClause) {
-        return new OverlayException("topic " + topic + " has " + memberCount + " of the " + count
-                + " required subscribing members, " + reasonClause);
+        return new OverlayException(
+                failureClause.isEmpty() ? Reason.TIMEOUT : Reason.CLOSED,
+                "topic " + topic + " has " + memberCount + " of the " + count + " required subscribing members, "
+                        + reasonClause);
     }
 
     synchronized void setMemberCount(int count) {

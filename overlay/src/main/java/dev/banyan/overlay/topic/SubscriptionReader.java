@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.DeliveryLimit;
 import dev.banyan.overlay.ListenOptions;
@@ -148,7 +149,7 @@ final class SubscriptionReader<T> {
             }
             if (decoder.isClosed()) {
                 decoder.failure().ifPresent(reason -> {
-                    throw new OverlayException("the subscription to topic " + wiring.topic() + " has ended: " + reason);
+                    throw new OverlayException(Reason.CLOSED, "the subscription to topic " + wiring.topic() + " has ended: " + reason);
                 });
                 return null;
             }
@@ -270,7 +271,6 @@ final class SubscriptionReader<T> {
         decoder.releaseInput();
         String reason = decoder.failure().orElse("it has ended");
         inbox.whenReady()
-                .completeExceptionally(new OverlayException(
-                        "the subscription to topic " + wiring.topic() + " is not ready: " + reason));
+                .completeExceptionally(new OverlayException(Reason.CLOSED, "the subscription to topic " + wiring.topic() + " is not ready: " + reason));
     }
 }

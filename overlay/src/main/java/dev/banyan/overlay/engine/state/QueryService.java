@@ -1,6 +1,7 @@
 package dev.banyan.overlay.engine.state;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.base.threads.Lazy;
@@ -194,8 +195,10 @@ public final class QueryService {
     /** Wraps the content of a query or response. Throws {@link OverlayException} if the content is too large. */
     Value requireWithinSizeLimit(byte[] bytes, String subject) {
         if (bytes.length > contentBytesMax) {
-            throw new OverlayException("the " + subject + " has " + bytes.length + " bytes, at most " + contentBytesMax
-                    + " are allowed (banyan.state.value-limit)");
+            throw new OverlayException(
+                    Reason.TOO_LARGE,
+                    "the " + subject + " has " + bytes.length + " bytes, at most " + contentBytesMax
+                            + " are allowed (banyan.state.value-limit)");
         }
         return new Value(bytes);
     }

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.engine.state;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.base.text.WarningBackoff;
@@ -112,12 +113,14 @@ public final class Tables {
 
     CompletionStage<Done> put(String table, @Nullable Value value) {
         if (value != null && value.bytes().length > valueBytesMax && !table.startsWith(RESERVED_PREFIX)) {
-            throw new OverlayException("the value for table " + table + " has " + value.bytes().length
-                    + " bytes, at most " + valueBytesMax + " are allowed (banyan.state.value-limit)");
+            throw new OverlayException(
+                    Reason.TOO_LARGE,
+                    "the value for table " + table + " has " + value.bytes().length + " bytes, at most " + valueBytesMax
+                            + " are allowed (banyan.state.value-limit)");
         }
         if (closed) {
             return CompletableFuture.failedFuture(
-                    new OverlayException("this node has left group " + group + "; join it again"));
+                    new OverlayException(Reason.CLOSED, "this node has left group " + group + "; join it again"));
         }
         // The lock keeps this write in order with those of rejoined().
         synchronized (ownValues) {

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.engine.state;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.engine.state.core.Value;
 import java.io.IOException;
@@ -22,7 +23,7 @@ final class ValueCodec<T> {
             encoded.get(bytes);
             return bytes;
         } catch (IOException | RuntimeException e) {
-            throw new OverlayException(valueDescription + " cannot be encoded: " + e.getMessage(), e);
+            throw new OverlayException(Reason.CODEC, valueDescription + " cannot be encoded: " + e.getMessage(), e);
         }
     }
 
@@ -32,6 +33,7 @@ final class ValueCodec<T> {
             return codec.decode(ByteBuffer.wrap(value.bytes().clone()));
         } catch (IOException | RuntimeException e) {
             throw new OverlayException(
+                    Reason.CODEC,
                     valueDescription + " cannot be decoded: " + e.getMessage()
                             + "; check that all members use the same codec",
                     e);

@@ -2,6 +2,7 @@ package dev.banyan.overlay.files.transfers;
 
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.SendOptions.Allow;
@@ -402,6 +403,7 @@ public final class FileSender implements ReleaseSender {
     private void requireInGroup(String fileName) {
         if (sessionEnded.isDone()) {
             throw new OverlayException(
+                    Reason.CLOSED,
                     "cannot send " + fileName + " to group " + wiring.group().name() + ": " + sessionEnded.join());
         }
     }
@@ -514,10 +516,12 @@ public final class FileSender implements ReleaseSender {
                 .filter(receiver -> !receiver.equals(wiring.self().name()))
                 .toList();
         if (others.isEmpty() && options.receivers().stream().anyMatch(receiver -> receiver.indexOf('=') >= 0)) {
-            throw new OverlayException("cannot send " + fileName + ": no member other than the source, "
-                    + wiring.self().name() + ", "
-                    + (Selector.in(options.receivers()).isPresent() ? "matches " : "has the label ")
-                    + Recipients.describe(options.receivers()));
+            throw new OverlayException(
+                    Reason.NO_SUCH_MEMBER,
+                    "cannot send " + fileName + ": no member other than the source, "
+                            + wiring.self().name() + ", "
+                            + (Selector.in(options.receivers()).isPresent() ? "matches " : "has the label ")
+                            + Recipients.describe(options.receivers()));
         }
         if (others.isEmpty()) {
             throw new OverlayException("cannot send " + fileName + " to "

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.node.member;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.topic.GroupContact;
 import dev.banyan.overlay.topic.RecipientResolver;
 import java.util.Collection;
@@ -33,8 +34,10 @@ record GroupAddressees(
         Set<String> known = new HashSet<>(members.get());
         for (String name : namesAndLabels) {
             if (name.indexOf('=') < 0 && !known.contains(name)) {
-                throw new OverlayException("no member is named " + name
-                        + "; 'banyan member list' lists the members, and 'banyan tree' also the unreachable ones");
+                throw new OverlayException(
+                        Reason.NO_SUCH_MEMBER,
+                        "no member is named " + name
+                                + "; 'banyan member list' lists the members, and 'banyan tree' also the unreachable ones");
             }
         }
         return labels.selectedBy(namesAndLabels);

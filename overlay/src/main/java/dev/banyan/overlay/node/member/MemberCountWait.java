@@ -1,6 +1,7 @@
 package dev.banyan.overlay.node.member;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
@@ -59,10 +60,11 @@ final class MemberCountWait {
         poll();
         return countReached.orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS).exceptionally(_ -> {
             String found = "group " + group + " has " + lastCount + " of " + wantedCount + " members";
-            throw new OverlayException(
-                    hasLeft.getAsBoolean()
-                            ? found + ", and this node has left it; join it again"
-                            : "timed out after " + Durations.format(atMost) + ": " + found
+            throw hasLeft.getAsBoolean()
+                    ? new OverlayException(Reason.CLOSED, found + ", and this node has left it; join it again")
+                    : new OverlayException(
+                            Reason.TIMEOUT,
+                            "timed out after " + Durations.format(atMost) + ": " + found
                                     + "; check the logs of the missing nodes");
         });
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node.member;
 
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.engine.state.QuerySignatures;
@@ -64,7 +65,7 @@ final class StateBinding implements QueryService.Group {
             if (!written.isDone()) {
                 // The session is over, so the core did not run.
                 written.completeExceptionally(
-                        new OverlayException(member.sessions.hasLeft() ? GroupContext.LEFT : GroupContext.INTERRUPTED));
+                        new OverlayException(Reason.CLOSED, member.sessions.hasLeft() ? GroupContext.LEFT : GroupContext.INTERRUPTED));
             }
         });
     }
@@ -77,7 +78,7 @@ final class StateBinding implements QueryService.Group {
     @Override
     public void ask(StateMessage.Asked query, Collection<String> members) {
         if (member.sessions.hasLeft()) {
-            throw new OverlayException("this node has left group " + member.groupName + "; join it again");
+            throw new OverlayException(Reason.CLOSED, "this node has left group " + member.groupName + "; join it again");
         }
         sendToCore((core, now) -> core.ask(now, query, members));
     }

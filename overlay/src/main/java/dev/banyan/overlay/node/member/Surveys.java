@@ -2,6 +2,7 @@ package dev.banyan.overlay.node.member;
 
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.engine.state.core.StateMessage;
@@ -115,9 +116,11 @@ final class Surveys {
     private <A> CompletionStage<A> askOne(Kind<A> kind, NodeId member) {
         return ask(kind, Optional.of(member.name()))
                 .thenApply(responses -> Optional.ofNullable(responses.get(member.name()))
-                        .orElseThrow(() -> new OverlayException(member.name() + " did not respond within "
-                                + Durations.format(timeout())
-                                + "; it may be down or detached from the tree")));
+                        .orElseThrow(() -> new OverlayException(
+                                Reason.TIMEOUT,
+                                member.name() + " did not respond within "
+                                        + Durations.format(timeout())
+                                        + "; it may be down or detached from the tree")));
     }
 
     /**

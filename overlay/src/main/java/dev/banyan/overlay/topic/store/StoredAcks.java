@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic.store;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -220,7 +221,7 @@ public final class StoredAcks implements StoreContext.Activity {
         String text = "message " + range.to() + " of publisher " + stream.publisher() + " on topic " + stream.topic()
                 + " is stored on " + copies + " of the " + requiredCopies + " required nodes: " + failureCause(range)
                 + "; subscribers may still receive it";
-        results.add(() -> range.copies().completeExceptionally(new OverlayException(text)));
+        results.add(() -> range.copies().completeExceptionally(new OverlayException(Reason.NOT_ACKNOWLEDGED, text)));
         return true;
     }
 

@@ -134,7 +134,7 @@ final class ErrorResponses {
     private static HttpResponse ofOverlayException(OverlayException refusal) {
         if (refusal instanceof UploadException upload) {
             return Responses.json(
-                    StatusCodes.get(upload.reason().status()), body(upload, String.valueOf(upload.getMessage())));
+                    StatusCodes.get(upload.uploadReason().status()), body(upload, String.valueOf(upload.getMessage())));
         }
         return Responses.json(
                 isForbidden(refusal) ? StatusCodes.FORBIDDEN : StatusCodes.CONFLICT,
@@ -148,7 +148,7 @@ final class ErrorResponses {
     /** The JSON of a failure, with a code if a client must recognise it. */
     static Map<String, String> body(Throwable failure, String message) {
         if (unwrap(failure) instanceof UploadException upload) {
-            return new TreeMap<>(Map.of("code", upload.reason().code(), "error", message));
+            return new TreeMap<>(Map.of("code", upload.uploadReason().code(), "error", message));
         }
         if (isShutdown(failure)) {
             return new TreeMap<>(Map.of("code", "unavailable", "error", message));

@@ -50,7 +50,7 @@ public final class UploadException extends OverlayException {
                 Reason.UNKNOWN, "the upload is unknown; it has expired or the node has restarted, so upload it again");
     }
 
-    public Reason reason() {
+    public Reason uploadReason() {
         return reason;
     }
 }

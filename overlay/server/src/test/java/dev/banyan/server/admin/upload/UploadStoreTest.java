@@ -122,7 +122,7 @@ class UploadStoreTest {
         assertThatThrownBy(action)
                 .hasMessageContaining(text)
                 .isInstanceOfSatisfying(
-                        UploadException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+                        UploadException.class, e -> assertThat(e.uploadReason()).isEqualTo(reason));
     }
 
     /** The files of uploads have no names, so only the process's descriptors show whether they occupy the disk. */
