@@ -8,7 +8,10 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 
 /**
- * Publishes messages to a topic. Thread-safe; the messages of one thread keep their order. No method blocks; see {@link BlockingPublisher} for the alternative.
+ * Publishes messages to a topic. Thread-safe; the messages of one thread keep their order. Only {@link #close}
+ * blocks. Prefer {@link Topic#publish} unless you need options, receipts or a stream.
+ *
+ * <p>Close a publisher after use. One that becomes unreachable is closed, with a warning, only after a garbage collection.
  *
  * <p>Encoded messages wait in a buffer of {@code banyan.topic.publish-buffer} bytes until they enter this node's log.
  * The log retains up to {@code banyan.live.window} bytes that some member has not yet received, so the slowest member
@@ -22,15 +25,18 @@ import org.apache.pekko.stream.javadsl.Sink;
  *
  * @param <T> the type of the message values
  */
-public interface Publisher<T> {
+public interface Publisher<T> extends AutoCloseable {
     /** Returns the ID by which subscribers know this publisher. */
     PublisherId id();
 
     /** Publishes a value without headers; see {@link #publish(Object, Headers)}. */
-    CompletionStage<Receipt> publish(T value);
+    default CompletionStage<Receipt> publish(T value) {
+        return publish(value, Headers.NONE);
+    }
 
     /**
-     * Publishes a value with headers.
+     * Publishes a value with headers. A message that is refused at once is also logged, and fails {@link #close}; to
+     * retry when the buffer is full, use {@link #tryPublish}.
      *
      * @return a stage that completes when the message is acknowledged according to {@link PublisherOptions#ack}. It
      *     fails immediately with an {@link OverlayException}, and nothing is published, if the value cannot be encoded
@@ -41,7 +47,9 @@ public interface Publisher<T> {
     CompletionStage<Receipt> publish(T value, Headers headers);
 
     /** Publishes a value without headers unless the buffer is full; see {@link #tryPublish(Object, Headers)}. */
-    boolean tryPublish(T value);
+    default boolean tryPublish(T value) {
+        return tryPublish(value, Headers.NONE);
+    }
 
     /**
      * Publishes a value with headers unless the buffer is full.
@@ -53,6 +61,7 @@ public interface Publisher<T> {
 
     /**
      * Returns a sink that publishes its elements with back-pressure. It closes this publisher when the stream ends.
+     * Only the first stream uses this publisher. Each further one, such as a restart, opens its own with the same options.
      *
      * @return a sink whose materialized stage completes when the stream and {@link #close} have completed. The stage
      *     fails if the stream fails, a value cannot be published, or this publisher is closed first
@@ -66,7 +75,7 @@ public interface Publisher<T> {
      *
      * <p>When the stream ends, the flow closes this publisher and completes after the last receipt. It fails, and
      * closes the publisher, if the stream fails, a value cannot be published, an acknowledgement times out, or this
-     * publisher is closed first.
+     * publisher is closed first. It can run again, like a {@link #sink}.
      */
     Flow<T, Receipt, NotUsed> flow();
 
@@ -87,11 +96,21 @@ public interface Publisher<T> {
     CompletionStage<Done> awaitSubscribers(int count, Duration atMost);
 
     /**
-     * Closes this publisher. A second call returns the same stage.
+     * Closes this publisher without blocking. A second call returns the same stage.
      *
      * @return a stage that completes when all published messages are acknowledged according to
      *     {@link PublisherOptions#ack}. It fails after {@link PublisherOptions#timeout}; the messages may then still be
-     *     delivered
+     *     delivered. It also fails if {@link #publish} has refused a message
      */
-    CompletionStage<Done> close();
+    CompletionStage<Done> closeAsync();
+
+    /**
+     * Closes this publisher, and blocks until all its messages are acknowledged. Called from an action of one of this
+     * publisher's stages, it returns at once, and a failure is logged.
+     *
+     * @throws OverlayException if the stage of {@link #closeAsync} fails
+     * @throws IllegalStateException on an event loop
+     */
+    @Override
+    void close();
 }

@@ -11,12 +11,8 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <pre>{@code
  * Topic<String> news = group.topic("news", TopicCodec.text());
- * news.onMessage(message -> System.out.println(message.value()));
- *
- * try (BlockingPublisher<String> publisher = news.blockingPublisher()) {
- *     publisher.waitForSubscribers(1, Duration.ofMinutes(1)); // earlier messages are not delivered
- *     publisher.publish("hello");
- * }
+ * news.onMessage(SubscribeOptions.latest(), message -> show(message.value()), gap -> reload());
+ * news.publish("hello");
  * }</pre>
  *
  * <p>{@link #subscribe} and {@link Publisher#sink} connect a topic to Pekko Streams, and {@link #flowPublisher} and
@@ -27,6 +23,23 @@ import org.apache.pekko.stream.javadsl.Source;
 public interface Topic<T> {
     /** Returns the topic's name, which is unique in its group. */
     String name();
+
+    /** Publishes a value without headers; see {@link #publish(Object, Headers)}. */
+    default void publish(T value) {
+        publish(value, Headers.NONE);
+    }
+
+    /**
+     * Publishes a value with headers to the current subscribers, and blocks while they lag behind.
+     *
+     * <p>All calls for a topic on this node share one publisher, so the messages of one thread keep their order. The
+     * publisher is closed after a minute without a call. Its first message, and each message of a durable topic, also waits
+     * for its {@linkplain AckRequirement#defaults acknowledgement}. Each wait lasts at most {@code banyan.topic.receipt-timeout}.
+     *
+     * @throws OverlayException like {@link BlockingPublisher#publishAndWait(Object, Headers)}
+     * @throws IllegalStateException on an event loop
+     */
+    void publish(T value, Headers headers);
 
     /** Opens a publisher with {@link PublisherOptions#defaults}. */
     Publisher<T> publisher();

@@ -229,7 +229,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
                 .map(EmbeddedNode::awaitWithoutTimeout)
                 .toList()
                 .get(receipts.size() - 1);
-        awaitWithoutTimeout(publisher.close());
+        awaitWithoutTimeout(publisher.closeAsync());
         return new Acknowledged(
                 last.number(),
                 last.members(),

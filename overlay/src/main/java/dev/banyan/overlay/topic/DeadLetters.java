@@ -44,7 +44,7 @@ final class DeadLetters {
             Publisher<byte[]> publisher = topic.publisher(PublisherOptions.defaults(), AckRequirement.stored(1));
             return CompletableFuture.completedFuture(publisher)
                     .thenCompose(openPublisher -> openPublisher.publish(original.body(), headers))
-                    .whenComplete((_, _) -> publisher.close());
+                    .whenComplete((_, _) -> publisher.closeAsync());
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

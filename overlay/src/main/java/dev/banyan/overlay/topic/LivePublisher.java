@@ -1,16 +1,17 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.Await;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.PublisherOptions;
-import dev.banyan.overlay.PublishingSubscriber;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.text.WarningBackoff;
+import dev.banyan.overlay.base.threads.SerialExecutor;
 import dev.banyan.overlay.engine.live.OutgoingStream;
 import dev.banyan.overlay.engine.live.PublisherListener;
 import dev.banyan.overlay.engine.live.core.LiveEffect;
@@ -28,16 +29,19 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.Done;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A publisher on a live stream. Values are encoded by the threads that publish them; one short lock keeps their messages in order. With
+ * A publisher on a live stream, which the application uses through a handle. Values are encoded by the threads that publish them; one short lock keeps their messages in order. With
  * {@link Ack#ALL}, the engine <em>reports</em> which members have a batch, and {@link DeliveryCheck}'s verdict decides the batch's receipts.
  */
-final class LivePublisher<T> implements Publisher<T> {
+final class LivePublisher<T> {
+    /** The extra time for which a blocked caller waits, so that the publisher reports its own timeout, with more details. */
+    static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LivePublisher.class);
     private static final Duration CONTACT_POLL = Duration.ofMillis(100);
     private static final String NO_CONTACT =
             "this node has not met another member of its group, so nobody has received it; check its seeds";
@@ -82,6 +86,11 @@ final class LivePublisher<T> implements Publisher<T> {
 
     /** The error of the first failed verdict. {@link #close} also fails with it. */
     private volatile @Nullable OverlayException verdictError;
+
+    /** The error of the first message that {@link #publish} has refused. {@link #close} also fails with it. */
+    private volatile @Nullable OverlayException firstRefusal;
+
+    private final WarningBackoff refusalWarnings = new WarningBackoff();
 
     /** The number and the end offset of the last message that was written to the stream. */
     private long lastBatchedNumber;
@@ -135,65 +144,46 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    @Override
-    public PublisherId id() {
+    PublisherId id() {
         return id;
     }
 
-    @Override
-    public CompletionStage<Receipt> publish(T value) {
-        return publish(value, Headers.NONE);
-    }
-
-    @Override
-    public CompletionStage<Receipt> publish(T value, Headers headers) {
+    CompletionStage<Receipt> publish(T value, Headers headers) {
         CompletableFuture<Receipt> receipt = new CompletableFuture<>();
         try {
             OutgoingMessage message = encode(value, headers);
             if (!offer(message, receipt)) {
-                throw new OverlayException(Reason.BUFFER_FULL, "cannot publish " + message.bytes() + " bytes: the buffer of publisher "
-                        + name() + " is full; wait for acknowledgements, use the sink, or raise"
-                        + " banyan.topic.publish-buffer (currently "
-                        + wiring.settings().publishBufferBytes() + ")");
+                throw new OverlayException(
+                        Reason.BUFFER_FULL,
+                        "cannot publish " + message.bytes() + " bytes: the buffer of publisher "
+                                + name() + " is full; use Topic.publish or the sink, which wait for room, or raise"
+                                + " banyan.topic.publish-buffer (currently "
+                                + wiring.settings().publishBufferBytes() + ")");
             }
         } catch (OverlayException e) {
+            recordRefusal(e);
             return CompletableFuture.failedFuture(e);
         }
         return receipt;
     }
 
-    @Override
-    public boolean tryPublish(T value) {
-        return tryPublish(value, Headers.NONE);
+    /** Reports a refusal also to a caller that ignores the stage. */
+    private void recordRefusal(OverlayException refusal) {
+        synchronized (lock) {
+            if (firstRefusal == null) {
+                firstRefusal = refusal;
+            }
+            if (refusalWarnings.shouldLog(wiring.runtime().nanoClock().getAsLong())) {
+                LOG.warn("a message for topic {} was refused: {}", wiring.topic(), refusal.getMessage());
+            }
+        }
     }
 
-    @Override
-    public boolean tryPublish(T value, Headers headers) {
-        return offer(encode(value, headers), null);
-    }
-
-    @Override
-    public Sink<T, CompletionStage<Done>> sink() {
-        return Sink.fromGraph(new PublisherSink<>(this));
-    }
-
-    @Override
-    public Flow<T, Receipt, NotUsed> flow() {
-        return Flow.fromGraph(new PublisherFlow<>(this));
-    }
-
-    @Override
-    public PublishingSubscriber<T> flowSubscriber() {
-        return new FlowSubscriber<>(this, wiring.runtime().listeners());
-    }
-
-    @Override
-    public CompletionStage<Done> awaitSubscribers(int count, Duration atMost) {
+    CompletionStage<Done> awaitSubscribers(int count, Duration atMost) {
         return subscriberWaiters.await(count, atMost);
     }
 
-    @Override
-    public CompletionStage<Done> close() {
+    CompletionStage<Done> close() {
         synchronized (lock) {
             if (closeResult == null) {
                 closeResult = stopReason.isPresent()
@@ -204,6 +194,29 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
+    /** Closes this publisher for a caller that cannot wait for the outcome, and logs a failure. */
+    void closeUnattended() {
+        close().exceptionally(failure -> {
+            LOG.warn("publisher {} was closed with an error: {}", name(), failure.getMessage());
+            return Done.getInstance();
+        });
+    }
+
+    /** Closes this publisher, and blocks until its messages are acknowledged. */
+    void closeAndWait() {
+        if (callbacks instanceof SerialExecutor stages && stages.isCurrentThread()) {
+            // The acknowledgements are queued behind the caller, so the wait could only time out.
+            closeUnattended();
+        } else {
+            await(close());
+        }
+    }
+
+    /** Blocks for a stage of this publisher that its timeout bounds. */
+    <R> R await(CompletionStage<R> stage) {
+        return Await.result(stage, timeout.plus(TIMEOUT_MARGIN));
+    }
+
     /** Flushes the outbox and closes the stream. The result completes when the last message is acknowledged. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     private CompletableFuture<Done> flushAndClose(String why) {
@@ -212,14 +225,7 @@ final class LivePublisher<T> implements Publisher<T> {
         boolean isPending = ack == Ack.ALL || !outbox.isWritten() || withheldAck != null;
         if (outbox.number() > 0 && (isPending || awaitsStore.getAsBoolean())) {
             CompletableFuture<Receipt> last = new CompletableFuture<>();
-            last.whenComplete((_, failure) -> {
-                Throwable first = verdictError == null ? failure : verdictError;
-                if (first == null) {
-                    done.complete(Done.getInstance());
-                } else {
-                    done.completeExceptionally(first);
-                }
-            });
+            last.whenComplete((_, failure) -> completeClose(done, verdictError == null ? failure : verdictError));
             PendingReceipts.Pending waiting = newPendingReceipt(Math.min(firstWithoutReceipt, outbox.number()), last);
             if (!isPending || reportedNumber == outbox.number()) {
                 settleAfterVerdict(List.of(waiting), lastVerdict);
@@ -228,15 +234,32 @@ final class LivePublisher<T> implements Publisher<T> {
                 requestReport();
             }
         } else {
-            done.complete(Done.getInstance());
+            completeClose(done, null);
         }
         stream.close();
         stop(why);
         return done;
     }
 
+    private void completeClose(CompletableFuture<Done> done, @Nullable Throwable failure) {
+        OverlayException refusal = firstRefusal;
+        if (failure != null) {
+            done.completeExceptionally(failure);
+        } else if (refusal != null) {
+            done.completeExceptionally(new OverlayException(
+                    "publisher " + name() + " has refused at least one message: " + refusal.getMessage(), refusal));
+        } else {
+            done.complete(Done.getInstance());
+        }
+    }
+
     OutgoingMessage encode(T value, Headers headers) {
         return OutgoingMessage.of(wiring, codec, value, RecipientHeader.add(headers, recipients.headerEntries()));
+    }
+
+    /** Whether an acknowledgement currently requires a stored copy. */
+    boolean awaitsStore() {
+        return awaitsStore.getAsBoolean();
     }
 
     /** The maximum number of pending receipts. One more is reserved for {@link #close}. */
@@ -319,9 +342,11 @@ final class LivePublisher<T> implements Publisher<T> {
     private void checkReceiptLimit() {
         int pending = receipts.size() + awaitingVerdictCount + (storedAcks == null ? 0 : storedAcks.pending());
         if (pending >= receiptsMax()) {
-            throw new OverlayException(Reason.BUFFER_FULL, "cannot publish: publisher " + name() + " has " + pending
-                    + " unacknowledged messages; wait for acknowledgements, use the flow, or raise"
-                    + " banyan.live.receipt-limit");
+            throw new OverlayException(
+                    Reason.BUFFER_FULL,
+                    "cannot publish: publisher " + name() + " has " + pending
+                            + " unacknowledged messages; wait for acknowledgements, use the flow, or raise"
+                            + " banyan.live.receipt-limit");
         }
     }
 
@@ -389,11 +414,13 @@ final class LivePublisher<T> implements Publisher<T> {
             long now = wiring.runtime().nanoClock().getAsLong();
             failReceipts(
                     receipts.takeOverdue(now),
-                    waiting -> new OverlayException(Reason.TIMEOUT, "no " + ack + " acknowledgement for message " + waiting.number()
-                            + " of publisher " + name() + " within " + Durations.format(timeout)
-                            + (withheldAck == null
-                                    ? "; the message was published and may still reach all subscribers"
-                                    : "; " + NO_CONTACT)));
+                    waiting -> new OverlayException(
+                            Reason.TIMEOUT,
+                            "no " + ack + " acknowledgement for message " + waiting.number()
+                                    + " of publisher " + name() + " within " + Durations.format(timeout)
+                                    + (withheldAck == null
+                                            ? "; the message was published and may still reach all subscribers"
+                                            : "; " + NO_CONTACT)));
             timerRunning = !receipts.isIdle();
             if (timerRunning) {
                 cancelTimer = wiring.runtime()
@@ -426,11 +453,14 @@ final class LivePublisher<T> implements Publisher<T> {
         if (verdict.problem().isPresent()) {
             String problem = verdict.problem().get();
             if (verdictError == null) {
-                verdictError = new OverlayException(Reason.NOT_ACKNOWLEDGED, "a message of publisher " + name() + " " + problem);
+                verdictError = new OverlayException(
+                        Reason.NOT_ACKNOWLEDGED, "a message of publisher " + name() + " " + problem);
             }
             failReceipts(
                     waiting,
-                    next -> new OverlayException(Reason.NOT_ACKNOWLEDGED, "message " + next.number() + " of publisher " + name() + " " + problem));
+                    next -> new OverlayException(
+                            Reason.NOT_ACKNOWLEDGED,
+                            "message " + next.number() + " of publisher " + name() + " " + problem));
         } else if (!waiting.isEmpty() && awaitsStore.getAsBoolean()) {
             waiting.forEach(next -> awaitCopies(next, verdict));
         } else if (!waiting.isEmpty()) {
@@ -479,7 +509,9 @@ final class LivePublisher<T> implements Publisher<T> {
         } else if (contact == GroupContact.MISSED || (stopReason.isPresent() && receipts.isIdle())) {
             failReceipts(
                     receipts.takeAll(),
-                    waiting -> new OverlayException(Reason.NOT_ACKNOWLEDGED, "message " + waiting.number() + " of publisher " + name() + " is lost: " + NO_CONTACT));
+                    waiting -> new OverlayException(
+                            Reason.NOT_ACKNOWLEDGED,
+                            "message " + waiting.number() + " of publisher " + name() + " is lost: " + NO_CONTACT));
         } else {
             if (withheldAck == null) {
                 wiring.runtime().timer().after(CONTACT_POLL, this::retryWithheld);
@@ -571,6 +603,9 @@ final class LivePublisher<T> implements Publisher<T> {
         @Override
         public void failed(String reason) {
             synchronized (lock) {
+                if (!outbox.isWritten()) {
+                    LOG.warn("publisher {} has lost {} unsent bytes: {}", name(), outbox.bufferedBytes(), reason);
+                }
                 outbox.clear();
                 if (stopReason.isEmpty()) {
                     stop(reason);

@@ -1,5 +1,8 @@
 package dev.banyan.overlay.topic;
 
+import java.util.concurrent.Executor;
+import dev.banyan.overlay.Headers;
+import dev.banyan.tree.config.NonBlockingThread;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.Delivery;
@@ -40,6 +43,12 @@ final class LiveTopic<T> implements Topic<T> {
     }
 
     @Override
+    public void publish(T value, Headers headers) {
+        NonBlockingThread.rejectBlocking("Topic.publish");
+        wiring.sharedPublishers().publish(wiring, OutgoingMessage.of(wiring, codec, value, headers));
+    }
+
+    @Override
     public Publisher<T> publisher() {
         return publisher(PublisherOptions.defaults());
     }
@@ -51,12 +60,9 @@ final class LiveTopic<T> implements Topic<T> {
 
     @Override
     public Publisher<T> publisher(PublisherOptions options, AckRequirement requirement) {
-        return new LivePublisher<>(
-                wiring,
-                codec,
-                options,
-                requirement,
-                new SerialExecutor(wiring.runtime().callbacks()));
+        Executor callbacks = wiring.runtime().callbacks();
+        return new PublisherHandle<>(
+                wiring, () -> new LivePublisher<>(wiring, codec, options, requirement, new SerialExecutor(callbacks)));
     }
 
     @Override
@@ -66,7 +72,10 @@ final class LiveTopic<T> implements Topic<T> {
 
     @Override
     public BlockingPublisher<T> blockingPublisher(PublisherOptions options, AckRequirement requirement) {
-        return new LiveBlockingPublisher<>(wiring, codec, options, requirement);
+        LivePublisher<T> publisher = new LivePublisher<>(wiring, codec, options, requirement, Runnable::run);
+        BlockingPublisher<T> handle = new LiveBlockingPublisher<>(publisher, wiring.runtime().nanoClock());
+        wiring.unusedPublishers().closeWhenUnreachable(publisher, handle);
+        return handle;
     }
 
     @Override

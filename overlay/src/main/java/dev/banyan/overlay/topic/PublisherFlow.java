@@ -4,6 +4,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Receipt;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -17,10 +18,11 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
     private final Inlet<T> in = Inlet.create("Publisher.in");
     private final Outlet<Receipt> out = Outlet.create("Publisher.receipts");
     private final FlowShape<T, Receipt> shape = FlowShape.of(in, out);
-    private final LivePublisher<T> publisher;
+    private final Supplier<LivePublisher<T>> publishers;
 
-    PublisherFlow(LivePublisher<T> publisher) {
-        this.publisher = publisher;
+    /** @param publishers supplies the publisher of each run */
+    PublisherFlow(Supplier<LivePublisher<T>> publishers) {
+        this.publishers = publishers;
     }
 
     @Override
@@ -40,7 +42,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
         private boolean allPublished;
 
         Logic() {
-            super(shape, in, PublisherFlow.this.publisher);
+            super(shape, in, publishers.get());
             setHandler(out, new AbstractOutHandler() {
                 @Override
                 public void onPull() {

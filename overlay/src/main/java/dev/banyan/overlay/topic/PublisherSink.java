@@ -2,6 +2,7 @@ package dev.banyan.overlay.topic;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Attributes;
@@ -14,10 +15,11 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 final class PublisherSink<T> extends AbstractGraphStageWithMaterializedValue<SinkShape<T>, CompletionStage<Done>> {
     private final Inlet<T> in = Inlet.create("Publisher.in");
     private final SinkShape<T> shape = SinkShape.of(in);
-    private final LivePublisher<T> publisher;
+    private final Supplier<LivePublisher<T>> publishers;
 
-    PublisherSink(LivePublisher<T> publisher) {
-        this.publisher = publisher;
+    /** @param publishers supplies the publisher of each run */
+    PublisherSink(Supplier<LivePublisher<T>> publishers) {
+        this.publishers = publishers;
     }
 
     @Override
@@ -35,7 +37,7 @@ final class PublisherSink<T> extends AbstractGraphStageWithMaterializedValue<Sin
         private final CompletableFuture<Done> done = new CompletableFuture<>();
 
         Logic() {
-            super(shape, in, PublisherSink.this.publisher);
+            super(shape, in, publishers.get());
         }
 
         @Override

@@ -22,6 +22,8 @@ record TopicWiring(
         TopicRuntime runtime,
         RecipientResolver resolver,
         Set<ListenerSubscription<?>> listenerSubscriptions,
+        SharedPublishers sharedPublishers,
+        UnusedPublishers unusedPublishers,
         SubscriberSurvey survey,
         String key,
         Optional<DurableTopics> durable) {
@@ -31,6 +33,16 @@ record TopicWiring(
 
     TopicWiring forTopic(String otherTopic, String otherKey) {
         return new TopicWiring(
-                otherTopic, streams, settings, runtime, resolver, listenerSubscriptions, survey, otherKey, durable);
+                otherTopic,
+                streams,
+                settings,
+                runtime,
+                resolver,
+                listenerSubscriptions,
+                sharedPublishers,
+                unusedPublishers,
+                survey,
+                otherKey,
+                durable);
     }
 }

@@ -55,6 +55,8 @@ public final class Topics {
                 runtime,
                 resolver,
                 ConcurrentHashMap.newKeySet(),
+                new SharedPublishers(),
+                new UnusedPublishers(runtime),
                 new SubscriberSurvey(),
                 "",
                 durable);

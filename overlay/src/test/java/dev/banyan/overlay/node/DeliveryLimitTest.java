@@ -69,7 +69,7 @@ class DeliveryLimitTest {
         for (String value : values) {
             Await.result(publisher.publish(value, headers), SOON);
         }
-        Await.result(publisher.close(), SOON);
+        Await.result(publisher.closeAsync(), SOON);
         return publisher.id();
     }
 

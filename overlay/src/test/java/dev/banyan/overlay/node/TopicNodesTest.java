@@ -120,7 +120,7 @@ class TopicNodesTest {
                 Receipt last = join(publisher.publish(body(202)));
                 assertThat(last.number()).isEqualTo(202);
                 assertThat(last.departed()).isEmpty();
-                join(publisher.close());
+                join(publisher.closeAsync());
             }
 
             readers.forEach((node, reader) -> {

@@ -133,7 +133,7 @@ class TopicPatternNodesTest {
                 assertThat(publishers.get(i).tryPublish(names.get(i) + number)).isTrue();
             }
         }
-        publishers.forEach(publisher -> join(publisher.close()));
+        publishers.forEach(publisher -> join(publisher.closeAsync()));
 
         await().until(() -> listened.size() == names.size() * (messages + 1));
         for (List<TopicDelivery<String>> deliveries : List.of(join(source.second()), listened)) {

@@ -174,7 +174,7 @@ class LivePublisherTest {
     void whatIsGatheredLeavesWhenThePublisherIsClosed() {
         Publisher<byte[]> publisher = dense();
         publisher.tryPublish(bytes(10));
-        publisher.close();
+        publisher.closeAsync();
         assertThat(stream().writes).containsExactly(HEAD + 10);
         stream().passTime();
         assertThat(stream().closed).isTrue();
@@ -301,7 +301,7 @@ class LivePublisherTest {
                         1,
                         new Departed(new NodeId("c", 1, "h:1"), Optional.of(stream().id), Departed.Cause.DEMOTED));
         publisher.tryPublish(bytes(1));
-        CompletionStage<Done> closed = publisher.close();
+        CompletionStage<Done> closed = publisher.closeAsync();
         write();
         stream().receipt(2, 2);
         runtime.tell();
@@ -315,7 +315,7 @@ class LivePublisherTest {
         publisher.publish(bytes(1));
         write();
         stream().receipt(1, 1);
-        CompletableFuture<Done> closed = publisher.close().toCompletableFuture();
+        CompletableFuture<Done> closed = publisher.closeAsync().toCompletableFuture();
         runtime.tell();
 
         assertThat(stream().asked).containsExactly(1L);
@@ -438,10 +438,10 @@ class LivePublisherTest {
         CompletionStage<Done> awaited = publisher.awaitSubscribers(1, Duration.ofSeconds(5));
         publisher.tryPublish(bytes(1));
         publisher.tryPublish(bytes(2));
-        CompletionStage<Done> closed = publisher.close();
+        CompletionStage<Done> closed = publisher.closeAsync();
         assertThat(stream().writes).containsExactly(HEAD + 1, HEAD + 2);
         assertThat(stream().closed).isTrue();
-        assertThat(publisher.close()).isSameAs(closed);
+        assertThat(publisher.closeAsync()).isSameAs(closed);
         runtime.tell();
         assertThat(closed.toCompletableFuture()).isNotDone();
         write();
@@ -456,7 +456,7 @@ class LivePublisherTest {
         Publisher<byte[]> publisher = publisher(ALL);
         publisher.tryPublish(bytes(1));
         publisher.tryPublish(bytes(1));
-        CompletableFuture<Done> closed = publisher.close().toCompletableFuture();
+        CompletableFuture<Done> closed = publisher.closeAsync().toCompletableFuture();
         write();
         assertThat(stream().asked).endsWith(2L);
         assertThat(closed).isNotDone();
@@ -467,7 +467,7 @@ class LivePublisherTest {
 
     @Test
     void aPublisherThatHasSaidNothingIsClosedAtOnce() {
-        assertThat(publisher(ALL).close().toCompletableFuture()).isCompleted();
+        assertThat(publisher(ALL).closeAsync().toCompletableFuture()).isCompleted();
     }
 
     @Test
@@ -486,7 +486,7 @@ class LivePublisherTest {
         runtime.tell();
         assertThat(onItsWay).isCompletedWithValueMatching(receipt -> receipt.number() == 1);
         assertThat(held).isCompletedWithValueMatching(receipt -> receipt.number() == 2);
-        assertThat(publisher.close()).isCompleted();
+        assertThat(publisher.closeAsync()).isCompleted();
     }
 
     @Test
@@ -497,7 +497,7 @@ class LivePublisherTest {
         stream().listener.failed("this node has left group main");
         runtime.tell();
         assertThat(failure(receipt)).hasMessageContaining("this node has left group main");
-        assertThat(failure(publisher.close())).hasMessageContaining("this node has left group main");
+        assertThat(failure(publisher.closeAsync())).hasMessageContaining("this node has left group main");
         assertThatThrownBy(() -> publisher.tryPublish(bytes(1))).hasMessageContaining("this node leaves the group");
     }
 
@@ -509,7 +509,7 @@ class LivePublisherTest {
         CompletionStage<Done> awaited = publisher.awaitSubscribers(1, Duration.ofSeconds(5));
         stream().listener.failed("this node has no room for another stream");
         runtime.tell();
-        for (CompletionStage<?> stage : List.of(onItsWay, inTheBuffer, awaited, publisher.close())) {
+        for (CompletionStage<?> stage : List.of(onItsWay, inTheBuffer, awaited, publisher.closeAsync())) {
             assertThat(failure(stage)).hasMessageContainingAll("news", "no room for another stream");
         }
         assertThatThrownBy(() -> publisher.tryPublish(bytes(1))).hasMessageContaining("no room for another stream");

@@ -152,7 +152,7 @@ class TopicFlowTest extends SmallBufferTopic {
         Upstream first = new Upstream(values, sink);
         assertThat(new Upstream(values, sink).cancelled).isTrue();
 
-        publisher.close();
+        publisher.closeAsync();
         pumpUntil(
                 () -> first.cancelled && sink.completion().toCompletableFuture().isDone());
 

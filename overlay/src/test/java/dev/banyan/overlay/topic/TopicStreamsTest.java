@@ -235,7 +235,7 @@ class TopicStreamsTest {
                 .watchTermination((_, end) -> end.toCompletableFuture())
                 .toMat(publisher.sink(), Keep.both())
                 .run(system);
-        publisher.close();
+        publisher.closeAsync();
         assertThat(failure(running.second())).hasMessageContaining("it is closed");
         assertThat(failure(running.first())).hasMessageContaining("it is closed");
     }
@@ -285,7 +285,7 @@ class TopicStreamsTest {
                     THREADS));
         }
         threads.forEach(this::pumpFor);
-        pumpFor(publisher.close());
+        pumpFor(publisher.closeAsync());
         Map<String, Integer> last = new HashMap<>();
         long number = 0;
         for (Delivery<String> delivery : pumpFor(received)) {

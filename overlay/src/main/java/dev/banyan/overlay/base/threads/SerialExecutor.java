@@ -9,6 +9,7 @@ public final class SerialExecutor implements Executor {
     private final Executor executor;
     private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
     private boolean isRunning;
+    private @Nullable Thread runner;
 
     public SerialExecutor(Executor executor) {
         this.executor = executor;
@@ -27,6 +28,13 @@ public final class SerialExecutor implements Executor {
         executor.execute(this::runAll);
     }
 
+    /** Returns whether the caller is a task of this executor, which must not wait for a later one. */
+    public boolean isCurrentThread() {
+        synchronized (queue) {
+            return Thread.currentThread().equals(runner);
+        }
+    }
+
     private void runAll() {
         for (Runnable task = next(); task != null; task = next()) {
             task.run();
@@ -37,6 +45,7 @@ public final class SerialExecutor implements Executor {
         synchronized (queue) {
             Runnable next = queue.poll();
             isRunning = next != null;
+            runner = isRunning ? Thread.currentThread() : null;
             return next;
         }
     }

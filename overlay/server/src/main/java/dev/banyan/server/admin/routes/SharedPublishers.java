@@ -129,6 +129,6 @@ final class SharedPublishers {
 
     private void close(PublishTarget target, Shared shared) {
         publishersByTarget.remove(target, shared);
-        shared.publisher.close();
+        shared.publisher.closeAsync();
     }
 }
