@@ -4,7 +4,7 @@ import java.time.Instant;
 
 /**
  * An element of a subscription. The messages of each publisher are delivered in order and without duplicates. A
- * {@link Gap} replaces missing messages, and a {@link PublisherEnded} follows the last one. There is no order between
+ * {@link Gap} reports every possible loss, and a {@link PublisherEnded} follows the last message. There is no order between
  * publishers.
  *
  * @param <T> the type of the message values
@@ -14,11 +14,12 @@ public sealed interface Delivery<T> {
     PublisherId publisher();
 
     /**
-     * Returns whether this is the notice that the subscription may have missed messages and cannot know which. The subscription continues. The notice is an
-     * empty {@link Gap} of {@link PublisherId#NONE}, so that it reaches every application that handles gaps.
+     * Returns whether this is the notice that the subscription may have missed messages and cannot know which. The
+     * subscription continues. The notice is an empty {@link Gap}, so that it reaches every application that handles gaps.
+     * Its publisher is one that was {@linkplain PublisherEnded.Cause#LOST lost}, or else {@link PublisherId#NONE}.
      */
     default boolean marksInterruption() {
-        return this instanceof Gap<T> && publisher().equals(PublisherId.NONE);
+        return this instanceof Gap<T> gap && gap.to() < gap.from();
     }
 
     /**
@@ -45,7 +46,8 @@ public sealed interface Delivery<T> {
             implements Delivery<T> {}
 
     /**
-     * A range of missing messages. The publisher's next message follows the range.
+     * A range of missing messages. The publisher's next message follows the range. The range is empty in a {@linkplain
+     * #marksInterruption notice of interruption}.
      *
      * @param from the number of the first missing message
      * @param to the number of the last missing message, inclusive
@@ -77,7 +79,7 @@ public sealed interface Delivery<T> {
         public enum Cause {
             /** The publisher was closed. */
             CLOSED,
-            /** The publisher's node is no longer in the group. */
+            /** The publisher's node is no longer in the group. A notice of interruption precedes this, for its last messages. */
             LOST
         }
     }

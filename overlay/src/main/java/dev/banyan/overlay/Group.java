@@ -213,8 +213,9 @@ public interface Group {
     /**
      * Calls a listener for each file or directory that is received and verified after this method returns. The notes on {@link #received} about slow consumers and repetitions apply.
      *
-     * <p>The listener is called for one file at a time, on a thread where it may block. If it throws, the exception is
-     * logged and the subscription ends. The subscription also ends when this node leaves the group.
+     * <p>The listener is called for one file at a time, on a thread where it may block, with the caller's context class
+     * loader. If it throws an exception, that is logged and the subscription continues. The subscription ends when this
+     * node leaves the group.
      */
     Subscription onReceived(Consumer<? super ReceivedFile> listener);
 

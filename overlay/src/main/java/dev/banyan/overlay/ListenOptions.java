@@ -23,6 +23,7 @@ public final class ListenOptions {
     private boolean startsWithNewestStored;
     private boolean resumes;
     private boolean tracksCursor;
+    private boolean skipsOwnMessages;
     private Optional<String> cursor = Optional.empty();
     private Optional<String> durableName = Optional.empty();
     private Optional<BiConsumer<Delivery<?>, Exception>> errorHandler = Optional.empty();
@@ -39,6 +40,7 @@ public final class ListenOptions {
         copy.startsWithNewestStored = startsWithNewestStored;
         copy.resumes = resumes;
         copy.tracksCursor = tracksCursor;
+        copy.skipsOwnMessages = skipsOwnMessages;
         copy.cursor = cursor;
         copy.durableName = durableName;
         copy.errorHandler = errorHandler;
@@ -157,6 +159,21 @@ public final class ListenOptions {
         return copy;
     }
 
+    /** Returns whether the subscription omits the messages of this node; see {@link #withoutOwnMessages}. */
+    public boolean skipsOwnMessages() {
+        return skipsOwnMessages;
+    }
+
+    /**
+     * Returns a copy whose subscription omits the messages that were published on a node with this node's name. They are
+     * not decoded. The gaps and ends of their publishers are still delivered, and this node still counts as a subscriber.
+     */
+    public ListenOptions withoutOwnMessages() {
+        ListenOptions copy = copy();
+        copy.skipsOwnMessages = true;
+        return copy;
+    }
+
     /** Returns the handler for the exceptions of the listener. */
     public Optional<BiConsumer<Delivery<?>, Exception>> errorHandler() {
         return errorHandler;
@@ -205,7 +222,7 @@ public final class ListenOptions {
     }
 
     /**
-     * Returns a copy whose subscription continues if the listener throws an exception. The handler runs on the listener's thread, and
+     * Returns a copy that passes the listener's exceptions to a handler, and continues. The handler runs on the listener's thread, and
      * the delivery then counts as processed, unless a {@linkplain #withDeliveryLimit delivery limit} repeats it. If the handler throws,
      * the subscription ends. Pekko Streams sources ignore the handler.
      */

@@ -92,29 +92,40 @@ public interface Topic<T> {
     /**
      * Subscribes with a callback. This uses less CPU than a stream and needs no ActorSystem in the application.
      *
-     * <p>The listener is called for one delivery at a time, on a thread where it may block. At most
-     * {@code banyan.topic.subscriber-buffer} bytes are buffered ahead of it. It receives a {@link Delivery.Gap} for a
-     * value that cannot be decoded. If it throws, the exception is logged and the subscription ends.
-     * {@link Subscription#ended} reports the end, whatever its cause.
+     * <p>The listener is called for one delivery at a time, on a thread where it may block, with the caller's context
+     * class loader. At most {@code banyan.topic.subscriber-buffer} bytes are buffered ahead of it. It receives a {@link
+     * Delivery.Gap} for a value that cannot be decoded, and the cause is logged.
+     *
+     * <p>If the listener throws an exception for a message, that is logged and the subscription continues. It ends
+     * instead if it has a durable name or a cursor, whose position would pass the message, or if the listener throws for
+     * another delivery. {@link Subscription#ended} reports the end, whatever its cause.
      */
     Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener);
 
     /**
      * Subscribes to new messages with a callback. A gap ends the subscription, and fails {@link Subscription#ended},
-     * unless it {@linkplain Delivery#sparesStoredMessages spares stored messages}. To continue after gaps, use {@link
-     * #onMessage(SubscribeOptions, Consumer, Consumer)}.
+     * unless it is the notice of a lost publisher or {@linkplain Delivery#sparesStoredMessages spares stored messages};
+     * those are only logged. To handle every possible loss, use {@link #onMessage(SubscribeOptions, Consumer, Consumer)}.
      */
     Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage);
 
     /**
-     * Subscribes with one callback for messages and one for gaps. They are called in the order of delivery, one call at
+     * Subscribes with one callback for messages and one for gaps, which report every possible loss. They are called in the order of delivery, one call at
      * a time, as described for {@link #listen}. Unlike {@code listen}, this does not report a publisher's end.
      *
      * <p>Messages that other members publish before the subscription is established might not be delivered; see {@link
      * Subscription#ready}.
      */
-    Subscription onMessage(
+    default Subscription onMessage(
             SubscribeOptions options,
+            Consumer<? super Delivery.Message<T>> onMessage,
+            Consumer<? super Delivery.Gap<T>> onGap) {
+        return onMessage(ListenOptions.of(options), onMessage, onGap);
+    }
+
+    /** As {@link #onMessage(SubscribeOptions, Consumer, Consumer)}, with further options. */
+    Subscription onMessage(
+            ListenOptions options,
             Consumer<? super Delivery.Message<T>> onMessage,
             Consumer<? super Delivery.Gap<T>> onGap);
 

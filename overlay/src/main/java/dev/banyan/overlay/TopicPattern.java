@@ -10,7 +10,7 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <pre>{@code
  * group.topics("prices.>", TopicCodec.text())
- *         .onMessage((topic, message) -> System.out.println(topic + ": " + message.value()));
+ *         .onMessage(SubscribeOptions.latest(), (topic, message) -> show(topic, message.value()), (_, _) -> reload());
  * }</pre>
  *
  * <p>A subscription has the guarantees of a subscription to each matching {@link Topic}. Once it is
@@ -42,19 +42,28 @@ public interface TopicPattern<T> {
     Subscription listen(SubscribeOptions options, Consumer<? super TopicDelivery<T>> listener);
 
     /**
-     * Subscribes to new messages with a callback that takes the topic's name and the message. A gap ends the
-     * subscription, as described for {@link Topic#onMessage(Consumer)}.
+     * Subscribes to new messages with a callback that takes the topic's name and the message. Gaps are
+     * treated as described for {@link Topic#onMessage(Consumer)}.
      */
     Subscription onMessage(BiConsumer<? super String, ? super Delivery.Message<T>> onMessage);
 
     /**
      * Subscribes with one callback for messages and one for gaps. Both take the topic's name first, and are called in
-     * the order of delivery, as described for {@link Topic#listen}.
+     * the order of delivery, as described for {@link Topic#listen}. A gap that may concern any matching topic has the
+     * pattern in place of a name.
      *
      * @throws OverlayException if the options start at a message number above 1, since topics do not share numbers
      */
-    Subscription onMessage(
+    default Subscription onMessage(
             SubscribeOptions options,
+            BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
+            BiConsumer<? super String, ? super Delivery.Gap<T>> onGap) {
+        return onMessage(ListenOptions.of(options), onMessage, onGap);
+    }
+
+    /** As {@link #onMessage(SubscribeOptions, BiConsumer, BiConsumer)}, with further options. */
+    Subscription onMessage(
+            ListenOptions options,
             BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
             BiConsumer<? super String, ? super Delivery.Gap<T>> onGap);
 

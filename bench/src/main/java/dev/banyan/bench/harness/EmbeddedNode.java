@@ -12,6 +12,7 @@ import dev.banyan.overlay.MemberValue;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.SendOptions;
@@ -205,9 +206,9 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
                     if (delivery instanceof Delivery.Message<String> message) {
                         check.received(message.value());
                     } else if (delivery instanceof Delivery.Gap<String> gap && !gap.marksEndOfReplay()) {
-                        if (gap.marksInterruption()) {
+                        if (gap.publisher().equals(PublisherId.NONE)) {
                             check.onInterruption();
-                        } else {
+                        } else if (!gap.marksInterruption()) {
                             check.recordViolation(
                                     "missed messages " + gap.from() + " to " + gap.to() + " (" + gap.reason() + ")");
                         }

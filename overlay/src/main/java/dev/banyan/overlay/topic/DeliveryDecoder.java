@@ -1,9 +1,9 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.engine.live.core.EndCause;
@@ -69,6 +69,7 @@ final class DeliveryDecoder<T> {
     private ObjLongConsumer<PublisherId> addressedToOthersListener = (_, _) -> {};
     private ObjLongConsumer<PublisherId> addressedToSelfListener = (_, _) -> {};
     private @Nullable Consumer<DeadLetters.Original> originalListener;
+    private boolean skipsOwn;
     private long consumedBytes;
     private long lastMicros = -1;
     private Instant lastInstant = Instant.EPOCH;
@@ -96,6 +97,11 @@ final class DeliveryDecoder<T> {
     void setSkipped(Map<PublisherId, Long> numbers, Optional<Instant> before) {
         processedNumbers = numbers;
         startTime = before;
+    }
+
+    /** Sets whether this node's own messages are treated as addressed to the other members. */
+    void setSkipsOwn(boolean skips) {
+        skipsOwn = skips;
     }
 
     /** Sets the listener for messages that are addressed only to other members, and thus not delivered. */
@@ -218,6 +224,10 @@ final class DeliveryDecoder<T> {
                 }
                 addressedToSelfListener.accept(state.publisher, reader.number());
             }
+            if (skipsOwn && resolver.isThisMember(state.publisher.node())) {
+                addressedToOthersListener.accept(state.publisher, reader.number());
+                return null;
+            }
             if (originalListener != null) {
                 byte[] copy = new byte[body.remaining()];
                 body.get(body.position(), copy);
@@ -231,7 +241,7 @@ final class DeliveryDecoder<T> {
             return new Delivery.Message<>(value, state.publisher, reader.number(), instant(reader.micros()), headers);
         } catch (IOException | BadMessageException | RuntimeException e) {
             OverlayException undecodable = error(state, reader.number(), "cannot be decoded", e);
-            if (originalListener == null && !skipsUndecodable.test(undecodable)) {
+            if (!skipsUndecodable.test(undecodable) && originalListener == null) {
                 throw undecodable;
             }
             return singleGap(state, reader.number(), Delivery.Gap.Reason.UNDECODABLE);
@@ -243,7 +253,9 @@ final class DeliveryDecoder<T> {
     }
 
     private OverlayException error(StreamState state, long number, String what, Exception cause) {
-        return new OverlayException(Reason.CODEC, "message " + number + " of publisher " + state.publisher + " on topic " + state.stream.topic() + " "
+        return new OverlayException(
+                Reason.CODEC,
+                "message " + number + " of publisher " + state.publisher + " on topic " + state.stream.topic() + " "
                         + what + ": " + cause.getMessage() + "; check that all members use the same codec",
                 cause);
     }
@@ -319,6 +331,11 @@ final class DeliveryDecoder<T> {
         endSkipping(state);
         state.reader.releaseReassemblyBuffer();
         boolean isLost = cause == EndCause.LOST;
+        if (isLost) {
+            // Nobody knows whether further messages were published, so the gap is empty.
+            long last = state.reader.lastReadOrSkipped();
+            pending.add(new Delivery.Gap<>(state.publisher, last + 1, last, Delivery.Gap.Reason.RELEASED));
+        }
         pending.add(new Delivery.PublisherEnded<>(
                 state.publisher, isLost ? Delivery.PublisherEnded.Cause.LOST : Delivery.PublisherEnded.Cause.CLOSED));
         if (!isLost) {

@@ -4,6 +4,7 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,10 +24,15 @@ final class ListenerSubscription<T> implements Subscription {
 
     private final TopicWiring wiring;
     private final BiConsumer<String, Delivery<T>> listener;
+    private final Runnable deliverTask = ListenerThreads.withCallersClassLoader(this::deliverAvailable);
     private final SubscriptionReader<T> reader;
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final boolean inEventLoop;
     private final Optional<BiConsumer<Delivery<?>, Exception>> errorHandler;
+
+    /** Whether the application relies on a position that must not pass an unprocessed message. */
+    private final boolean keepsPosition;
+
     private volatile boolean cancelled;
 
     private ListenerSubscription(
@@ -38,6 +44,7 @@ final class ListenerSubscription<T> implements Subscription {
         this.wiring = wiring;
         this.listener = listener;
         this.errorHandler = options.errorHandler();
+        this.keepsPosition = options.durableName().isPresent() || options.tracksCursor();
         this.inEventLoop = inEventLoop;
         this.reader = new SubscriptionReader<>(wiring, codec, _ -> true, this::wake);
     }
@@ -50,6 +57,17 @@ final class ListenerSubscription<T> implements Subscription {
         wiring.listenerSubscriptions().add(subscription);
         subscription.wake();
         return subscription;
+    }
+
+    /** Subscribes a listener for messages only. A gap becomes a {@link MissedMessagesException}. */
+    static <T> Subscription startWithoutGapListener(
+            TopicWiring wiring,
+            TopicCodec<T> codec,
+            ListenOptions options,
+            BiConsumer<? super String, ? super Delivery.Message<T>> onMessage) {
+        return start(wiring, codec, options, dispatcher(onMessage, (topic, gap) -> {
+            throw new MissedMessagesException(topic, gap);
+        }));
     }
 
     /** Subscribes a listener that runs on the event loop. */
@@ -84,10 +102,10 @@ final class ListenerSubscription<T> implements Subscription {
     private void wake() {
         if (inEventLoop) {
             synchronized (reader) {
-                deliverAvailable();
+                deliverTask.run();
             }
         } else {
-            wiring.runtime().listeners().execute(this::deliverAvailable);
+            wiring.runtime().listeners().execute(deliverTask);
         }
     }
 
@@ -136,14 +154,25 @@ final class ListenerSubscription<T> implements Subscription {
         try {
             listener.accept(reader.topic(), delivery);
         } catch (Exception e) {
+            if (e instanceof MissedMessagesException missed && isUndecodable(delivery)) {
+                missed.initCause(reader.lastDecodingError());
+            }
             if (errorHandler.isPresent()) {
                 errorHandler.get().accept(delivery, e);
-            } else if (reader.canRetry(delivery)) {
-                LOG.warn("a listener has failed on a message of topic {}", reader.topic(), e);
+            } else if (e instanceof MissedMessagesException missed && missed.isWarning()) {
+                LOG.warn("{}", missed.getMessage());
+            } else if (delivery instanceof Delivery.Message<T> message
+                    && (!keepsPosition || reader.canRetry(delivery))) {
+                LOG.warn(
+                        "a listener has failed on message {} of publisher {} on topic {}",
+                        message.number(),
+                        message.publisher(),
+                        reader.topic(),
+                        e);
             } else {
-                if (e instanceof MissedMessagesException missed && missed.isPermanent()) {
+                if (e instanceof MissedMessagesException && !isUndecodable(delivery)) {
                     // This failure reports the gap. Acknowledge the gap, or it would also end every later subscription
-                    // with the same durable name.
+                    // with the same durable name. An undecodable message remains for a subscription with another codec.
                     reader.acknowledge(delivery);
                 }
                 throw e;
@@ -154,6 +183,10 @@ final class ListenerSubscription<T> implements Subscription {
             }
         }
         reader.acknowledge(delivery);
+    }
+
+    private static boolean isUndecodable(Delivery<?> delivery) {
+        return delivery instanceof Delivery.Gap<?> gap && gap.reason() == Delivery.Gap.Reason.UNDECODABLE;
     }
 
     /** Calls never overlap, because the reader calls {@link #wake} only after it has run out of deliveries. */

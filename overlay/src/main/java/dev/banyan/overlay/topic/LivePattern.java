@@ -59,15 +59,15 @@ final class LivePattern<T> implements TopicPattern<T> {
 
     @Override
     public Subscription onMessage(BiConsumer<? super String, ? super Delivery.Message<T>> onMessage) {
-        return onMessage(SubscribeOptions.latest(), onMessage, MissedMessagesException::throwOrWarn);
+        return ListenerSubscription.startWithoutGapListener(wiring, codec, ListenOptions.latest(), onMessage);
     }
 
     @Override
     public Subscription onMessage(
-            SubscribeOptions options,
+            ListenOptions options,
             BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
             BiConsumer<? super String, ? super Delivery.Gap<T>> onGap) {
-        return start(ListenOptions.of(options), ListenerSubscription.dispatcher(onMessage, onGap));
+        return start(options, ListenerSubscription.dispatcher(onMessage, onGap));
     }
 
     private Subscription start(ListenOptions options, BiConsumer<String, Delivery<T>> listener) {

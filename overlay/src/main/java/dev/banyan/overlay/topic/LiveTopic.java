@@ -1,11 +1,9 @@
 package dev.banyan.overlay.topic;
 
-import java.util.concurrent.Executor;
-import dev.banyan.overlay.Headers;
-import dev.banyan.tree.config.NonBlockingThread;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
@@ -15,8 +13,10 @@ import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.base.threads.SerialExecutor;
+import dev.banyan.tree.config.NonBlockingThread;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -73,7 +73,8 @@ final class LiveTopic<T> implements Topic<T> {
     @Override
     public BlockingPublisher<T> blockingPublisher(PublisherOptions options, AckRequirement requirement) {
         LivePublisher<T> publisher = new LivePublisher<>(wiring, codec, options, requirement, Runnable::run);
-        BlockingPublisher<T> handle = new LiveBlockingPublisher<>(publisher, wiring.runtime().nanoClock());
+        BlockingPublisher<T> handle =
+                new LiveBlockingPublisher<>(publisher, wiring.runtime().nanoClock());
         wiring.unusedPublishers().closeWhenUnreachable(publisher, handle);
         return handle;
     }
@@ -118,16 +119,17 @@ final class LiveTopic<T> implements Topic<T> {
 
     @Override
     public Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
-        return ListenerSubscription.start(
-                wiring, codec, options, dispatcher(onMessage, gap -> MissedMessagesException.throwOrWarn(name(), gap)));
+        Objects.requireNonNull(onMessage, "onMessage");
+        return ListenerSubscription.startWithoutGapListener(
+                wiring, codec, options, (_, message) -> onMessage.accept(message));
     }
 
     @Override
     public Subscription onMessage(
-            SubscribeOptions options,
+            ListenOptions options,
             Consumer<? super Delivery.Message<T>> onMessage,
             Consumer<? super Delivery.Gap<T>> onGap) {
-        return ListenerSubscription.start(wiring, codec, ListenOptions.of(options), dispatcher(onMessage, onGap));
+        return ListenerSubscription.start(wiring, codec, options, dispatcher(onMessage, onGap));
     }
 
     @Override

@@ -2,39 +2,42 @@ package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.OverlayException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.banyan.overlay.PublisherId;
 
-/** Thrown when a subscription that has no gap listener has missed messages, or may have. */
+/** Reports a gap to a subscription that has no gap listener. */
 final class MissedMessagesException extends OverlayException {
-    private static final Logger LOG = LoggerFactory.getLogger(MissedMessagesException.class);
     private static final long serialVersionUID = 1;
 
-    private final boolean isPermanent;
+    private final boolean isWarning;
 
-    /** Logs a warning if the gap is known to spare all messages acknowledged as stored, and otherwise throws. */
-    static void throwOrWarn(String topic, Delivery.Gap<?> gap) {
-        if (!gap.sparesStoredMessages()) {
-            throw new MissedMessagesException(topic, gap);
+    MissedMessagesException(String topic, Delivery.Gap<?> gap) {
+        super(
+                Reason.MESSAGES_MISSED,
+                "a subscription to topic " + topic + describe(gap)
+                        + "; to handle gaps, give onMessage a gap listener or an error handler"
+                        + (gap.reason() == Delivery.Gap.Reason.SLOW ? ", or prevent them with SlowPolicy.BLOCK" : ""));
+        this.isWarning = gap.sparesStoredMessages()
+                || (gap.marksInterruption() && !gap.publisher().equals(PublisherId.NONE));
+    }
+
+    /**
+     * Whether the gap is only logged if nothing handles it. A publisher is lost in every crash and partition, also if it
+     * was idle, so failing would let one instance end the subscriptions of all the others.
+     */
+    boolean isWarning() {
+        return isWarning;
+    }
+
+    private static String describe(Delivery.Gap<?> gap) {
+        if (gap.sparesStoredMessages()) {
+            return " may have missed messages without a stored acknowledgement, because no store recorded it for a time";
         }
-        LOG.warn(
-                "no store recorded topic {} for a time; messages without a stored acknowledgement may be missing",
-                topic);
-    }
-
-    private MissedMessagesException(String topic, Delivery.Gap<?> gap) {
-        super(Reason.MESSAGES_MISSED, "a subscription to topic " + topic
-                + (gap.marksInterruption()
-                        ? " was interrupted, and may have missed messages"
-                        : " missed messages " + gap.from() + " to " + gap.to() + " of publisher " + gap.publisher()
-                                + " (" + gap.reason() + ")")
-                + "; to continue after a gap, give onMessage a gap listener or an error handler"
-                + (gap.reason() == Delivery.Gap.Reason.SLOW ? ", or prevent it with SlowPolicy.BLOCK" : ""));
-        this.isPermanent = gap.reason() != Delivery.Gap.Reason.UNDECODABLE;
-    }
-
-    /** False if a later subscription with another codec could still read the messages. */
-    boolean isPermanent() {
-        return isPermanent;
+        if (!gap.marksInterruption()) {
+            return " missed messages " + gap.from() + " to " + gap.to() + " of publisher " + gap.publisher() + " ("
+                    + gap.reason() + ")";
+        }
+        return gap.publisher().equals(PublisherId.NONE)
+                ? " was interrupted, and may have missed messages"
+                : " may have missed the last messages of publisher " + gap.publisher() + ", which was lost";
     }
 }

@@ -1,12 +1,13 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.DeliveryLimit;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.engine.live.IncomingStreams;
 import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
@@ -20,12 +21,16 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns the events in a subscription's {@link Inbox} into deliveries, and grants flow-control credit as they are read.
  * One thread at a time, except where noted.
  */
 final class SubscriptionReader<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionReader.class);
+
     /** Credit is renewed this many times per consumed buffer, so that the sender never runs out of credit. */
     private static final int GRANTS_PER_BUFFER = 4;
 
@@ -41,6 +46,8 @@ final class SubscriptionReader<T> {
     private volatile @Nullable DeliveryLimiter<T> limiter;
     private volatile long grantedBytes;
     private long lastGrantNanos;
+    private final WarningBackoff decodingWarnings = new WarningBackoff();
+    private @Nullable OverlayException lastDecodingError;
 
     /**
      * @param skipsUndecodable whether an undecodable value becomes a gap, instead of failing the subscription
@@ -52,11 +59,28 @@ final class SubscriptionReader<T> {
         this.wake = wake;
         this.bufferBytes = wiring.settings().subscriberBufferBytes();
         this.inbox = new Inbox(wiring.runtime().callbacks(), wake);
-        this.decoder = new DeliveryDecoder<>(codec, wiring.settings(), wiring.resolver(), skipsUndecodable);
+        this.decoder = new DeliveryDecoder<>(codec, wiring.settings(), wiring.resolver(), error -> {
+            recordDecodingError(error);
+            return skipsUndecodable.test(error);
+        });
+    }
+
+    private void recordDecodingError(OverlayException error) {
+        lastDecodingError = error;
+        if (decodingWarnings.shouldLog(wiring.runtime().nanoClock().getAsLong())) {
+            LOG.warn("{}", error.getMessage(), error.getCause());
+        }
+    }
+
+    /** The cause of the last gap of an undecodable value. */
+    @Nullable
+    OverlayException lastDecodingError() {
+        return lastDecodingError;
     }
 
     void open(ListenOptions options) {
         decoder.onAddressedToSelf(wiring.survey()::recordDelivery);
+        decoder.setSkipsOwn(options.skipsOwnMessages());
         ReplayRequest request = new ReplayRequest(
                 wiring.key(),
                 options,
@@ -149,7 +173,8 @@ final class SubscriptionReader<T> {
             }
             if (decoder.isClosed()) {
                 decoder.failure().ifPresent(reason -> {
-                    throw new OverlayException(Reason.CLOSED, "the subscription to topic " + wiring.topic() + " has ended: " + reason);
+                    throw new OverlayException(
+                            Reason.CLOSED, "the subscription to topic " + wiring.topic() + " has ended: " + reason);
                 });
                 return null;
             }
@@ -271,6 +296,7 @@ final class SubscriptionReader<T> {
         decoder.releaseInput();
         String reason = decoder.failure().orElse("it has ended");
         inbox.whenReady()
-                .completeExceptionally(new OverlayException(Reason.CLOSED, "the subscription to topic " + wiring.topic() + " is not ready: " + reason));
+                .completeExceptionally(new OverlayException(
+                        Reason.CLOSED, "the subscription to topic " + wiring.topic() + " is not ready: " + reason));
     }
 }

@@ -8,6 +8,7 @@ import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
@@ -109,7 +110,9 @@ final class FirewalledNodes {
     }
 
     private static void append(Path file, Delivery<String> delivery) {
-        if (delivery instanceof Delivery.PublisherEnded) {
+        boolean announcesLoss =
+                delivery.marksInterruption() && !delivery.publisher().equals(PublisherId.NONE);
+        if (announcesLoss || delivery instanceof Delivery.PublisherEnded) {
             return;
         }
         String line = delivery instanceof Delivery.Message<String> message ? message.value() : delivery.toString();

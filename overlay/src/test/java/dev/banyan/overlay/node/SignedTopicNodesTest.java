@@ -226,7 +226,7 @@ class SignedTopicNodesTest {
                     config(rig.at(THIEF)).publisher(PublisherOptions.defaults().withAck(Ack.ALL));
 
             var receipt = publisher.publish("forged");
-            publisher.close();
+            publisher.closeAsync();
 
             assertThatThrownBy(() -> Await.result(receipt, SOON)).hasMessageContaining("0 members, but not by web");
             rig.add("store");

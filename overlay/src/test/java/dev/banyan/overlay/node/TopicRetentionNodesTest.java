@@ -77,7 +77,7 @@ class TopicRetentionNodesTest {
                 Publisher<byte[]> publisher =
                         topic("a").publisher(PublisherOptions.defaults().withAck(Ack.ALL));
                 receipts.add(publisher.publish(new byte[bytes]));
-                publisher.close();
+                publisher.closeAsync();
             }
             receipts.forEach(receipt -> Await.result(receipt, SOON));
         }

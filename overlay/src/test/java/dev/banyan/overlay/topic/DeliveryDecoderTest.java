@@ -123,7 +123,7 @@ class DeliveryDecoderTest {
         started(0, 1);
         delivered(Frames.message("1"), Frames.message("2"), half(Frames.message("3")));
         reception.streamEnded(STREAM, EndCause.LOST);
-        assertThat(read()).containsExactly("LOST");
+        assertThat(read()).containsExactly("3..2 RELEASED", "LOST");
         assertThat(started(1, GO_ON)).isEmpty();
         assertThat(delivered(Frames.message("2"), Frames.message("3"))).containsExactly("3=3");
     }
@@ -175,6 +175,7 @@ class DeliveryDecoderTest {
             StreamId stream = new StreamId("news", STREAM.publisher(), number);
             forgetful.streamStarted(stream, new StreamPosition(10, 1000), GO_ON);
             forgetful.streamEnded(stream, EndCause.LOST);
+            assertThat(forgetful.next().marksInterruption()).isTrue();
             assertThat(forgetful.next()).isInstanceOf(Delivery.PublisherEnded.class);
         }
         forgetful.streamStarted(new StreamId("news", STREAM.publisher(), 3), new StreamPosition(12, 1200), GO_ON);

@@ -5,6 +5,7 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.Receipt;
@@ -35,12 +36,19 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
 
     @Override
     public Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options) {
-        return group.topic(topic, TopicCodec.bytes()).subscribe(options);
+        return group.topic(topic, TopicCodec.bytes()).subscribe(options).filterNot(NodeTopics::announcesLostPublisher);
     }
 
     @Override
     public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options) {
-        return group.topics(pattern, TopicCodec.bytes()).subscribe(options);
+        return group.topics(pattern, TopicCodec.bytes())
+                .subscribe(options)
+                .filterNot(next -> announcesLostPublisher(next.delivery()));
+    }
+
+    /** The admin API reports a lost publisher only by the cause of its end, which follows this notice. */
+    private static boolean announcesLostPublisher(Delivery<?> delivery) {
+        return delivery.marksInterruption() && !delivery.publisher().equals(PublisherId.NONE);
     }
 
     @Override

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the elements of a {@link Feed} to a listener, one at a time. It holds a thread only while there are elements. Thread-safe.
+ * Passes the elements of a {@link Feed} to a listener, one at a time, and logs the listener's exceptions. It holds a thread only while there are elements. Thread-safe.
  *
  * @param <T> the type of the elements
  */
@@ -21,6 +21,7 @@ public final class FeedSubscription<T> implements Subscription {
 
     private final String subject;
     private final Consumer<? super T> listener;
+    private final Runnable deliverTask = ListenerThreads.withCallersClassLoader(this::deliverAll);
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
 
     /**
@@ -48,7 +49,7 @@ public final class FeedSubscription<T> implements Subscription {
     public static <T> Subscription start(
             String subject, Function<Runnable, Feed<T>> open, Consumer<? super T> listener) {
         FeedSubscription<T> subscription = new FeedSubscription<>(subject, open, listener);
-        ListenerThreads.POOL.execute(subscription::deliverAll);
+        ListenerThreads.POOL.execute(subscription.deliverTask);
         return subscription;
     }
 
@@ -70,7 +71,7 @@ public final class FeedSubscription<T> implements Subscription {
 
     private void wake() {
         if (wakeUps.getAndIncrement() == 0) {
-            ListenerThreads.POOL.execute(this::deliverAll);
+            ListenerThreads.POOL.execute(deliverTask);
         }
     }
 
@@ -100,7 +101,11 @@ public final class FeedSubscription<T> implements Subscription {
             if (next == null) {
                 return !feed.isExhausted();
             }
-            listener.accept(next);
+            try {
+                listener.accept(next);
+            } catch (RuntimeException e) {
+                LOG.warn("a listener to {} has failed", subject, e);
+            }
         }
         return false;
     }

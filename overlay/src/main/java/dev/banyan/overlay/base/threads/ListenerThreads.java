@@ -24,6 +24,24 @@ public final class ListenerThreads {
     private ListenerThreads() {}
 
     /**
+     * Returns a task that runs with the context class loader of this method's caller, through which frameworks find an
+     * application's classes. A pooled thread has the loader of whichever thread started it.
+     */
+    public static Runnable withCallersClassLoader(Runnable task) {
+        ClassLoader callers = Thread.currentThread().getContextClassLoader();
+        return () -> {
+            Thread thread = Thread.currentThread();
+            ClassLoader own = thread.getContextClassLoader();
+            thread.setContextClassLoader(callers);
+            try {
+                task.run();
+            } finally {
+                thread.setContextClassLoader(own);
+            }
+        };
+    }
+
+    /**
      * Returns a copy of a stage from Pekko that completes on {@link #POOL}. Pekko's stages run their dependent stages on the common
      * pool, which has one thread on two processors, and which the application may be blocking.
      */

@@ -278,7 +278,7 @@ public final class StoredSubscription implements IncomingStreams {
 
     /** With a durable name, marks a delivery and its publisher's earlier ones as processed. Any thread. */
     public void acknowledge(Delivery<?> delivery) {
-        if (delivery.marksInterruption()) {
+        if (delivery.marksInterruption() && delivery.publisher().equals(PublisherId.NONE)) {
             updatePosition(_ -> Optional.ofNullable(merger).ifPresent(StreamMerger::noticeAcknowledged));
         } else if (delivery instanceof Delivery.Message<?> message) {
             updateBookmark(message.publisher(), bookmark -> bookmark.acknowledge(message.number()));

@@ -8,6 +8,7 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.SubscribeOptions;
@@ -87,7 +88,9 @@ class RevokeTest {
     private static List<Long> listen(Group group) {
         List<Long> heard = new CopyOnWriteArrayList<>();
         group.topic("ticks", TopicCodec.cbor(Long.class)).listen(SubscribeOptions.latest(), delivery -> {
-            if (!(delivery instanceof Delivery.PublisherEnded)) {
+            boolean announcesLoss =
+                    delivery.marksInterruption() && !delivery.publisher().equals(PublisherId.NONE);
+            if (!announcesLoss && !(delivery instanceof Delivery.PublisherEnded)) {
                 heard.add(delivery instanceof Delivery.Message<Long> message ? message.value() : -1L);
             }
         });
