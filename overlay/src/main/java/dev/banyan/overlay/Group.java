@@ -46,6 +46,13 @@ public interface Group {
     /** Returns the members that this node currently knows, including itself, sorted by name. */
     List<MemberInfo> members();
 
+    /**
+     * Calls a listener with the current {@link #members}, and again whenever a member joins, leaves, fails, restarts or
+     * changes its labels. A slow listener receives only the latest list. The members do not agree on one sequence of lists,
+     * but converge on the same list. Threads and errors are as for {@link #onReceived}.
+     */
+    Subscription onMembers(Consumer<? super List<MemberInfo>> listener);
+
     /** Returns the roles of the members that this node currently knows, by member name. */
     SortedMap<String, NodeRole> roles();
 

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.GroupMail;
 import dev.banyan.tree.protocol.NodeId;
@@ -21,6 +21,9 @@ public final class GroupLifecycle<F extends GroupFeatures> {
 
         /** A new session has become the current one. */
         void replaced();
+
+        /** {@link GroupSession#knownMembers} has changed. Any thread. */
+        void clusterChanged();
 
         /** The new session has lasted long enough to count as stable. */
         void stable();
@@ -54,8 +57,8 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         this.wiring = wiring;
         this.actor = new StreamingActor<>(this, wiring, host);
         actor.spawn(host.actors(), "streaming." + wiring.name());
-        var _ = ended.thenRun(() -> placed.completeExceptionally(
-                new OverlayException(Reason.CLOSED, "this node left group " + wiring.name() + " before it had joined the tree")));
+        var _ = ended.thenRun(() -> placed.completeExceptionally(new OverlayException(
+                Reason.CLOSED, "this node left group " + wiring.name() + " before it had joined the tree")));
     }
 
     /** Starts looking for a position in the tree. Call once. */

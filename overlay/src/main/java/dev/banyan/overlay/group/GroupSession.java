@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.base.BufferPools;
 import dev.banyan.overlay.engine.live.LiveShell;
@@ -279,6 +279,7 @@ public final class GroupSession<F extends GroupFeatures> implements GroupContext
         @Override
         public void listed(List<NodeId> oldestFirst) {
             knownMembers = oldestFirst;
+            wiring.listener().clusterChanged();
             submit((core, now) -> core.contacts(now, oldestFirst));
         }
 

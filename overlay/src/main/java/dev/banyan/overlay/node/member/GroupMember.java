@@ -458,6 +458,11 @@ public final class GroupMember implements Group {
     }
 
     @Override
+    public Subscription onMembers(Consumer<? super List<MemberInfo>> listener) {
+        return features.memberListeners.listen(features.groupName, this::members, listener);
+    }
+
+    @Override
     public SortedMap<String, NodeRole> roles() {
         SortedMap<String, NodeRole> roles = new TreeMap<>();
         // The list is sorted, so a node that is listed twice while it changes its role gets its newer role.

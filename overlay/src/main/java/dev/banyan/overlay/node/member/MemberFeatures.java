@@ -53,6 +53,7 @@ final class MemberFeatures {
     final Lazy<Releases> releases;
     final GroupLifecycle<SessionFeatures> sessions;
     final MemberList members;
+    final MemberListeners memberListeners = new MemberListeners();
     final UnreachableMembers unreachable;
     final MemberLabels labels;
     final RoundTrips roundTrips;

@@ -96,6 +96,11 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
     }
 
     @Override
+    public void clusterChanged() {
+        features.memberListeners.wake();
+    }
+
+    @Override
     public void stable() {
         features.history.ifStarted().ifPresent(started -> started.endUnresumedTransfers());
     }
@@ -111,6 +116,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
         var _ = features.durableTopics.stop();
         features.history.whenStarted(started -> started.close());
         features.events.close();
+        features.memberListeners.close();
     }
 
     /** See {@link DeploymentService#stop}. */

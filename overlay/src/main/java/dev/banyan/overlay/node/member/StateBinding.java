@@ -1,7 +1,7 @@
 package dev.banyan.overlay.node.member;
 
-import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.engine.state.QuerySignatures;
 import dev.banyan.overlay.engine.state.Tables;
@@ -64,8 +64,8 @@ final class StateBinding implements QueryService.Group {
                             () -> written.complete(Done.getInstance())));
             if (!written.isDone()) {
                 // The session is over, so the core did not run.
-                written.completeExceptionally(
-                        new OverlayException(Reason.CLOSED, member.sessions.hasLeft() ? GroupContext.LEFT : GroupContext.INTERRUPTED));
+                written.completeExceptionally(new OverlayException(
+                        Reason.CLOSED, member.sessions.hasLeft() ? GroupContext.LEFT : GroupContext.INTERRUPTED));
             }
         });
     }
@@ -78,7 +78,8 @@ final class StateBinding implements QueryService.Group {
     @Override
     public void ask(StateMessage.Asked query, Collection<String> members) {
         if (member.sessions.hasLeft()) {
-            throw new OverlayException(Reason.CLOSED, "this node has left group " + member.groupName + "; join it again");
+            throw new OverlayException(
+                    Reason.CLOSED, "this node has left group " + member.groupName + "; join it again");
         }
         sendToCore((core, now) -> core.ask(now, query, members));
     }
@@ -145,11 +146,13 @@ final class StateBinding implements QueryService.Group {
         @Override
         public void valueChanged(Entry entry, boolean alive) {
             tables.changed(entry, alive);
+            member.memberListeners.tableChanged(entry.table());
         }
 
         @Override
         public void valueForgotten(Entry entry) {
             tables.removeRow(entry);
+            member.memberListeners.tableChanged(entry.table());
         }
 
         @Override
