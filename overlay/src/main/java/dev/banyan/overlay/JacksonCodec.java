@@ -13,6 +13,7 @@ import dev.banyan.tree.config.ApplicationLoader;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes values as JSON or CBOR with Jackson. */
@@ -35,35 +36,41 @@ final class JacksonCodec<T> implements TopicCodec<T> {
         }
 
         static Binding bind(boolean useCbor, Type type) {
-            ObjectMapper mapper = useCbor ? CBOR : JSON;
+            return Binding.of(useCbor ? CBOR : JSON, type);
+        }
+    }
+
+    private record Binding(ObjectWriter writer, ObjectReader reader) {
+        static Binding of(ObjectMapper mapper, Type type) {
             JavaType javaType = mapper.constructType(type);
             return new Binding(mapper.writerFor(javaType), mapper.readerFor(javaType));
         }
     }
 
-    private record Binding(ObjectWriter writer, ObjectReader reader) {}
-
-    private final boolean useCbor;
-    private final Type type;
+    private final Supplier<Binding> binder;
     private volatile @Nullable Binding binding;
 
-    private JacksonCodec(boolean useCbor, Type type) {
-        this.useCbor = useCbor;
-        this.type = type;
+    private JacksonCodec(Supplier<Binding> binder) {
+        this.binder = binder;
     }
 
     static <T> JacksonCodec<T> json(Type type) {
-        return new JacksonCodec<>(false, type);
+        return new JacksonCodec<>(() -> Mappers.bind(false, type));
     }
 
     static <T> JacksonCodec<T> cbor(Type type) {
-        return new JacksonCodec<>(true, type);
+        return new JacksonCodec<>(() -> Mappers.bind(true, type));
+    }
+
+    static <T> JacksonCodec<T> of(ObjectMapper mapper, Type type) {
+        Binding bound = Binding.of(mapper, type);
+        return new JacksonCodec<>(() -> bound);
     }
 
     private Binding binding() {
         Binding cached = binding;
         if (cached == null) {
-            cached = Mappers.bind(useCbor, type);
+            cached = binder.get();
             binding = cached;
         }
         return cached;

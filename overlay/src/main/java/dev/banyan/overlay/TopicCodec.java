@@ -1,6 +1,7 @@
 package dev.banyan.overlay;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -52,6 +53,16 @@ public interface TopicCodec<T> {
     /** Like {@link #json(Class)}, for a generic type such as {@code new TypeReference<List<Price>>() {}}. */
     static <T> TopicCodec<T> json(TypeReference<T> type) {
         return JacksonCodec.json(type.getType());
+    }
+
+    /** Returns a codec that uses the application's mapper, with its format, its modules and its current settings. */
+    static <T> TopicCodec<T> json(ObjectMapper mapper, Class<T> type) {
+        return JacksonCodec.of(mapper, type);
+    }
+
+    /** Like {@link #json(ObjectMapper, Class)}, for a generic type. */
+    static <T> TopicCodec<T> json(ObjectMapper mapper, TypeReference<T> type) {
+        return JacksonCodec.of(mapper, type.getType());
     }
 
     /** Like {@link #json(Class)}, but encodes as CBOR, which is more compact. */

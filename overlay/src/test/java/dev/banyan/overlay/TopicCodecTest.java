@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -30,6 +32,16 @@ class TopicCodecTest {
 
     private static ByteBuffer bytes(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void theApplicationsMapperDecidesTheFormat() throws IOException {
+        record Order(int unitPrice) {}
+        ObjectMapper mapper = new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
+
+        assertThat(TopicCodec.json(mapper, Order.class).encode(new Order(3))).isEqualTo(bytes("{\"unit_price\":3}"));
+        assertThat(TopicCodec.json(mapper, new TypeReference<List<Order>>() {}).decode(bytes("[{\"unit_price\":3}]")))
+                .containsExactly(new Order(3));
     }
 
     @Test
