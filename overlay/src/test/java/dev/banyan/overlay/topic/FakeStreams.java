@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Live streams of one node, without a network: what publishers hand over is in the log when {@link #pump} is called, and goes on to the
@@ -38,7 +39,7 @@ final class FakeStreams implements LiveStreams {
 
     private final Random random;
     private final int pieceBytesMax;
-    final List<FakeOutgoing> outgoing = new ArrayList<>();
+    final List<FakeOutgoing> outgoing = new CopyOnWriteArrayList<>();
     final List<FakeIncoming> incoming = new ArrayList<>();
     /** The log of each stream takes so many bytes in all. */
     private long room = Long.MAX_VALUE;

@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.text.CapturedLog;
 import dev.banyan.overlay.engine.live.SubscriberListener;
+import dev.banyan.overlay.engine.live.core.EndCause;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
+import dev.banyan.overlay.group.events.EventHub;
+import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.List;
@@ -21,13 +27,26 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Subscriptions with a listener. The test is the event loop: bytes move when it says so. */
 class ListenerSubscriptionTest {
+    private static final StreamId REMOTE = new StreamId("news", new NodeId("b", 3, "h:1"), 1);
+    private static final Delivery.Gap<String> LOST_AFTER_FIRST =
+            new Delivery.Gap<>(DeliveryDecoder.publisherOf(REMOTE), 2, 1, Delivery.Gap.Reason.RELEASED);
+
+    @RegisterExtension
+    final CapturedLog log = new CapturedLog(ListenerSubscription.class);
+
+    @RegisterExtension
+    final CapturedLog readerLog = new CapturedLog(SubscriptionReader.class);
+
     private final ManualRuntime runtime = new ManualRuntime();
     private final FakeStreams streams = new FakeStreams(1, 700);
     private final List<Object> told = new CopyOnWriteArrayList<>();
@@ -37,15 +56,21 @@ class ListenerSubscriptionTest {
         streams.end();
     }
 
-    private <T> Topic<T> topic(TopicCodec<T> codec, String... settings) {
+    private Topics topics(String... settings) {
         return new Topics(
-                        "g",
-                        streams,
-                        ManualRuntime.settings(settings),
-                        runtime.runtime(),
-                        OnlyMember.A,
-                        Optional.empty())
-                .topic("news", codec);
+                "g", streams, ManualRuntime.settings(settings), runtime.runtime(), OnlyMember.A, Optional.empty());
+    }
+
+    private <T> Topic<T> topic(TopicCodec<T> codec, String... settings) {
+        return topics(settings).topic("news", codec);
+    }
+
+    /** Starts a stream in the first subscription, and delivers messages. */
+    private SubscriberListener receive(StreamId stream, String... messages) {
+        SubscriberListener loop = streams.incoming.getFirst().listener;
+        loop.started(stream, StreamPosition.START, 1);
+        Stream.of(messages).forEach(text -> loop.delivered(stream, Unpooled.wrappedBuffer(Frames.message(text))));
+        return loop;
     }
 
     private void pumpUntil(BooleanSupplier condition) {
@@ -127,10 +152,10 @@ class ListenerSubscriptionTest {
     }
 
     @Test
-    void whatAListenerThrowsEndsItsSubscriptionAlone() {
+    void anErrorOfAListenerEndsItsSubscriptionAlone() {
         Topic<String> topic = topic(TopicCodec.text());
         Subscription failing = topic.listen(SubscribeOptions.latest(), delivery -> {
-            throw new IllegalStateException("no disk");
+            throw new AssertionError("no disk");
         });
         topic.listen(SubscribeOptions.latest(), this::note);
         topic.publisher().tryPublish("one");
@@ -194,12 +219,12 @@ class ListenerSubscriptionTest {
     }
 
     @Test
-    void anEventLoopListenerThatThrowsEndsItsSubscriptionOnAnotherThread() {
+    void anErrorOfAnEventLoopListenerEndsItsSubscriptionOnAnotherThread() {
         Topic<String> topic = topic(TopicCodec.text());
         Subscription subscription = topic.onMessageInEventLoop(
                 SubscribeOptions.latest(),
                 message -> {
-                    throw new IllegalStateException("no disk");
+                    throw new AssertionError("no disk");
                 },
                 told::add);
         CompletableFuture<Thread> endedOn = subscription
@@ -247,5 +272,130 @@ class ListenerSubscriptionTest {
         pumpUntil(() -> !told.isEmpty());
         assertThat((Delivery.Gap<?>) told.get(0))
                 .matches(gap -> gap.marksInterruption() && gap.to() - gap.from() + 1 == 0);
+    }
+
+    @Test
+    void aLostPublisherReachesTheGapListenerAsAnInterruption() {
+        topic(TopicCodec.text()).onMessage(SubscribeOptions.latest(), this::note, this::note);
+
+        receive(REMOTE, "one").ended(REMOTE, EndCause.LOST);
+
+        pumpUntil(() -> told.size() == 2);
+        assertThat(told).containsExactly("one", LOST_AFTER_FIRST);
+        assertThat(LOST_AFTER_FIRST.marksInterruption()).isTrue();
+        assertThat(LOST_AFTER_FIRST.sparesStoredMessages()).isFalse();
+    }
+
+    @Test
+    void aLostPublisherReachesTheGapListenerOfAPatternWithItsTopic() {
+        topics().matching(">", TopicCodec.text())
+                .onMessage(ListenOptions.latest(), (_, _) -> {}, (topic, gap) -> told.addAll(List.of(topic, gap)));
+
+        receive(REMOTE, "one").ended(REMOTE, EndCause.LOST);
+
+        pumpUntil(() -> !told.isEmpty());
+        assertThat(told).containsExactly("news", LOST_AFTER_FIRST);
+    }
+
+    @Test
+    void aLostPublisherReachesTheErrorHandler() {
+        ListenOptions options = ListenOptions.latest().onError((_, e) -> told.add(((OverlayException) e).reason()));
+        topic(TopicCodec.text()).onMessage(options, this::note);
+
+        receive(REMOTE, "one").ended(REMOTE, EndCause.LOST);
+
+        pumpUntil(() -> told.size() == 2);
+        assertThat(told).containsExactly("one", OverlayException.Reason.MESSAGES_MISSED);
+    }
+
+    @Test
+    void aLostPublisherThatNothingHandlesIsLoggedAndEndsNoSubscription() {
+        topic(TopicCodec.text()).onMessage(this::note);
+
+        receive(REMOTE, "one").ended(REMOTE, EndCause.LOST);
+        receive(new StreamId("news", REMOTE.publisher(), 2), "two");
+
+        pumpUntil(() -> told.size() == 2);
+        assertThat(log.ofAllThreads()).singleElement().asString().contains("WARN", "b#3/1, which was lost");
+    }
+
+    @Test
+    void theCauseOfAnUndecodableValueIsLoggedAndReachesTheErrorHandler() {
+        ListenOptions options = ListenOptions.latest().onError((_, error) -> told.add(error));
+        topic(TopicCodec.json(Integer.class)).onMessage(options, this::note);
+
+        receive(REMOTE, "\"twelve\"");
+
+        pumpUntil(() -> !told.isEmpty());
+        assertThat((Exception) told.getFirst()).rootCause().hasMessageContaining("twelve");
+        assertThat(readerLog.ofAllThreads()).singleElement().asString().contains("topic news", "twelve");
+    }
+
+    @Test
+    void anExceptionForAMessageIsLoggedAndTheSubscriptionContinues() {
+        topic(TopicCodec.text()).onMessage(message -> told.add(Integer.parseInt(message.value())));
+
+        receive(REMOTE, "one", "2");
+
+        pumpUntil(() -> !told.isEmpty());
+        assertThat(told).containsExactly(2);
+        assertThat(log.ofAllThreads()).singleElement().asString().contains("message 1 of publisher b#3/1");
+    }
+
+    @Test
+    void anExceptionForAMessageEndsASubscriptionWithACursor() {
+        Subscription subscription = topic(TopicCodec.text())
+                .onMessage(ListenOptions.latest().withCursor(), message -> told.add(Integer.parseInt(message.value())));
+
+        receive(REMOTE, "one", "2");
+
+        assertThat(failure(subscription)).hasRootCauseInstanceOf(NumberFormatException.class);
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void anExceptionOfTheGapListenerEndsTheSubscription() {
+        Subscription subscription = topic(TopicCodec.text()).onMessage(SubscribeOptions.latest(), this::note, _ -> {
+            throw new IllegalStateException("cannot reload");
+        });
+
+        receive(REMOTE).ended(REMOTE, EndCause.LOST);
+
+        assertThat(failure(subscription)).hasRootCauseMessage("cannot reload");
+    }
+
+    @Test
+    void ownMessagesAreOmittedOnRequestWithoutAGap() {
+        topic(TopicCodec.text()).onMessage(ListenOptions.latest().withoutOwnMessages(), this::note, this::note);
+
+        receive(new StreamId("news", FakeStreams.NODE, 1), "own");
+        receive(REMOTE, "foreign");
+
+        pumpUntil(() -> !told.isEmpty());
+        assertThat(told).containsExactly("foreign");
+    }
+
+    @Test
+    void listenersRunWithTheClassLoaderOfTheirSubscriber() {
+        Thread thread = Thread.currentThread();
+        ClassLoader own = thread.getContextClassLoader();
+        ClassLoader billing = new ClassLoader("billing", own) {};
+        Consumer<Object> noteLoader = _ -> told.add(Thread.currentThread().getContextClassLoader());
+        Topic<String> topic = topic(TopicCodec.text());
+        EventHub<String> events = new EventHub<>(1, null, _ -> {});
+        thread.setContextClassLoader(billing);
+        try {
+            topic.onMessage(noteLoader);
+            topic.onMessageInEventLoop(SubscribeOptions.latest(), noteLoader, noteLoader);
+            events.listen("events", noteLoader);
+        } finally {
+            thread.setContextClassLoader(own);
+        }
+
+        topic.publisher().tryPublish("one");
+        events.publish("one");
+
+        pumpUntil(() -> told.size() == 3);
+        assertThat(told).containsOnly(billing);
     }
 }

@@ -16,15 +16,14 @@ import org.junit.jupiter.api.AfterEach;
 abstract class SmallBufferTopic {
     final ManualRuntime runtime = new ManualRuntime();
     final FakeStreams streams = new FakeStreams(1, 700);
-    final Topic<String> topic = new Topics(
-                    "g",
-                    streams,
-                    ManualRuntime.settings(
-                            "banyan.topic.publish-buffer = 4 KiB", "banyan.topic.subscriber-buffer = 4 KiB"),
-                    runtime.runtime(),
-                    OnlyMember.A,
-                    Optional.empty())
-            .topic("news", TopicCodec.text());
+    final Topics topics = new Topics(
+            "g",
+            streams,
+            ManualRuntime.settings("banyan.topic.publish-buffer = 4 KiB", "banyan.topic.subscriber-buffer = 4 KiB"),
+            runtime.runtime(),
+            OnlyMember.A,
+            Optional.empty());
+    final Topic<String> topic = topics.topic("news", TopicCodec.text());
     final List<String> values =
             IntStream.range(0, 1000).mapToObj(i -> "message " + i).toList();
     final List<String> received = new CopyOnWriteArrayList<>();

@@ -228,6 +228,18 @@ class TopicStreamsTest {
     }
 
     @Test
+    void eachRunOfASinkOrFlowHasItsOwnPublisher() {
+        Publisher<String> publisher = topic(TopicCodec.text()).publisher();
+        Sink<String, CompletionStage<Done>> sink = publisher.sink();
+
+        pumpFor(Source.single("a").runWith(sink, system));
+        pumpFor(Source.single("b").runWith(sink, system));
+        pumpFor(Source.single("c").via(publisher.flow()).run(system));
+
+        assertThat(streams.outgoing).hasSize(3).allMatch(stream -> stream.closed && stream.handedOver.size() == 13);
+    }
+
+    @Test
     void aPublisherThatIsClosedEndsItsSink() {
         Publisher<String> publisher = topic(TopicCodec.text()).publisher();
         Pair<CompletableFuture<Done>, CompletionStage<Done>> running = Source.<String>maybe()

@@ -67,10 +67,23 @@ class EventListenerTest {
     }
 
     @Test
-    void aListenerThatThrowsOrCancelsIsRemovedAndOthersContinue() {
+    void aListenerContinuesAfterAnException() {
+        EventHub<String> hub = new EventHub<>(10, null, count -> {});
+        Subscription subscription = hub.listen("numbers", event -> received.add("" + Integer.parseInt(event)));
+
+        hub.publish("one");
+        hub.publish("2");
+        hub.close();
+
+        Await.result(subscription.ended(), SOON);
+        assertThat(received).containsExactly("2");
+    }
+
+    @Test
+    void aListenerThatThrowsAnErrorOrCancelsIsRemovedAndOthersContinue() {
         EventHub<String> hub = new EventHub<>(10, null, count -> {});
         Subscription failing = hub.listen("letters", event -> {
-            throw new IllegalStateException("no disk");
+            throw new AssertionError("no disk");
         });
         Subscription cancelled = hub.listen("letters", event -> received.add("cancelled"));
         Subscription healthy = hub.listen("letters", received::add);
