@@ -9,6 +9,8 @@ def commit = (pom =~ /<baseline.commit>(\w+)</)[0][1]
 def manual = new File(System.getProperty('banyan.former'), "$commit/manual.txt").getText('UTF-8')
 def words = manual.findAll(/\w+/).toSet()
 def withdraw = { element -> element.compatibilityChanges.clear() }
+// Deliberate breaks, each with a step under "Action required" in the changelog.
+def announced = ['dev.banyan.overlay.Publisher': ['close']]
 
 jApiClasses.each { type ->
     def name = type.fullyQualifiedName.split(/[.$]/).last()
@@ -24,6 +26,7 @@ jApiClasses.each { type ->
     if (!(name in words)) {
         withdraw(type)
     }
+    type.methods.findAll { it.name in announced.getOrDefault(type.fullyQualifiedName, []) }.each(withdraw)
     if (!constructed) {
         type.constructors.each(withdraw)
     }

@@ -63,6 +63,31 @@ class DocumentationTest {
 
     @Test
     @Tag("long")
+    void theProgramOfTheReadmeIsAChatInTwelveLines() throws IOException, InterruptedException {
+        String port = Integer.toString(freePort());
+        String program = javaIn(Repository.ROOT.resolve("README.md")).getFirst();
+        assertThat(program.lines()).hasSizeLessThanOrEqualTo(12);
+        String name = compile(program.replace("7350", port));
+        Path aliceOutput = directory.resolve("alice");
+        Path bobOutput = directory.resolve("bob");
+        Process alice = start(withoutOptionalLibraries(), aliceOutput, name, "alice", port);
+        Process bob = start(withoutOptionalLibraries(), bobOutput, name, "bob", "0");
+        try {
+            // Bob misses what Alice types before he has subscribed.
+            await().until(() -> {
+                alice.outputWriter().append("hello bob\n").flush();
+                return Manual.read(bobOutput).contains("hello bob");
+            });
+            bob.getOutputStream().close();
+            awaitSuccess(bob, bobOutput);
+        } finally {
+            alice.destroyForcibly();
+            bob.destroyForcibly();
+        }
+    }
+
+    @Test
+    @Tag("long")
     void theFirstProgramIsAChatBetweenTwoProcesses() throws IOException, InterruptedException {
         String port = Integer.toString(freePort());
         String name = compile(javaIn(EMBED).get(0).replace("7350", port));
@@ -165,12 +190,12 @@ class DocumentationTest {
     /** @return name of the class */
     private String compile(String unit) throws IOException {
         Matcher type = TYPE.matcher(unit);
-        assertThat(type.find()).as(unit).isTrue();
-        Path source = Files.writeString(directory.resolve(type.group(1) + ".java"), unit);
+        String name = type.find() ? type.group(1) : "CompactSource";
+        Path source = Files.writeString(directory.resolve(name + ".java"), unit);
         int errors = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", "-cp", CLASS_PATH, source.toString());
         assertThat(errors).as(unit).isZero();
-        return type.group(1);
+        return name;
     }
 
     private static List<String> javaIn(Path page) {

@@ -4,8 +4,6 @@ import static dev.banyan.overlay.TopicCodec.text;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.banyan.overlay.Delivery;
-import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.testkit.BanyanCluster;
 import java.time.Duration;
@@ -19,11 +17,17 @@ class PricesTest {
 
     @Test
     void aPriceArrivesAfterTheRootHasDied() throws Exception {
-        CompletableFuture<Delivery<String>> received = new CompletableFuture<>();
-        cluster.group("c").topic("prices", text()).listen(SubscribeOptions.latest(), received::complete);
+        CompletableFuture<String> received = new CompletableFuture<>();
+        cluster.group("c")
+                .topic("prices", text())
+                .onMessage(
+                        SubscribeOptions.latest(),
+                        message -> received.complete(message.value()),
+                        gap -> received.complete("missed " + gap))
+                .waitUntilReady(Duration.ofMinutes(1));
         cluster.kill("a");
-        Publisher<String> prices = cluster.group("b").topic("prices", text()).publisher();
-        prices.awaitSubscribers(1, Duration.ofMinutes(1)).thenRun(() -> prices.publish("42"));
-        assertEquals("42", ((Delivery.Message<String>) received.get(1, MINUTES)).value());
+        cluster.awaitConvergence();
+        cluster.group("b").topic("prices", text()).publish("42");
+        assertEquals("42", received.get(1, MINUTES));
     }
 }
