@@ -33,21 +33,6 @@ public interface Deployments {
      */
     Deployments environment(String environment);
 
-    /**
-     * Returns a view whose commands are executed on behalf of a client.
-     *
-     * <ul>
-     *   <li>The history records the requester's subject and job.
-     *   <li>{@link Requester#limit} is added to every selector, and is the default selector of a new deployment. A
-     *   command fails with
-     *       {@link OutsideLimitException} if the deployment currently targets members outside the limit. Queries are not restricted.
-     *   <li>A repeated command, identified by its request key, returns the status of the generation that it created.
-     *   <li>While a rollout is running, {@link #deploy} and {@link #promote} fail with {@link DeploymentBusyException},
-     *   and clients that retry are admitted in the order of their first attempts.
-     * </ul>
-     */
-    Deployments onBehalfOf(Requester requester);
-
     /** Returns the environments of a deployment, from this node's records. Removed environments are listed only if no other remains. */
     List<String> environments(String name);
 
@@ -100,16 +85,6 @@ public interface Deployments {
      * @throws OverlayException if the name has never been deployed
      */
     List<DeploymentGeneration> history(String name);
-
-    /**
-     * Returns the requesters of the generations in the {@link #history} that were created through {@link #onBehalfOf}, keyed by
-     * {@link DeploymentGeneration#id}. Only their subjects and jobs are recorded.
-     *
-     * @throws OverlayException if the name has never been deployed
-     */
-    default Map<String, Requester> requesters(String name) {
-        return Map.of();
-    }
 
     /**
      * Returns the hooks and images of the versions in the {@link #history}, by {@link DeploymentGeneration#version} or

@@ -2,8 +2,8 @@ package dev.banyan.overlay;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.Done;
 
 /**
@@ -22,13 +22,19 @@ public interface Overlay extends AutoCloseable {
      * @throws OverlayException if the node cannot start, for example because a port is in use or a directory is not
      *     writable
      */
+    @SuppressWarnings("unchecked") // a class literal has no type arguments
     static Overlay start(OverlaySettings settings) {
-        return ServiceLoader.load(OverlayProvider.class, Overlay.class.getClassLoader())
-                .findFirst()
-                .orElseThrow(
-                        () -> new OverlayException(
-                                "no OverlayProvider found on the class path; add the banyan-overlay jar, including its META-INF/services"))
-                .start(settings);
+        Function<OverlaySettings, Overlay> provider;
+        try {
+            // By name, because this package must not depend on the implementation.
+            provider = Class.forName("dev.banyan.overlay.node.OverlayNodeProvider")
+                    .asSubclass(Function.class)
+                    .getConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new OverlayException("cannot load the node; put the whole banyan-overlay jar on the class path", e);
+        }
+        return provider.apply(settings);
     }
 
     /** Returns the node's name, which is unique in its cluster. */

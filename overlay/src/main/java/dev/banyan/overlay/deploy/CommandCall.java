@@ -1,7 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.OutsideLimitException;
-import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.base.digest.FieldWriter;
 import dev.banyan.overlay.base.digest.Sha256;

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.RolloutTakeover;
 import dev.banyan.overlay.deploy.common.ContentSupply;
 import dev.banyan.overlay.deploy.common.DeployContext;
@@ -154,7 +153,7 @@ public final class DeploymentService {
         return new UploadedDeployments(context);
     }
 
-    public Deployments api() {
+    public ClientDeployments api() {
         return new DeploymentsView(context, commands, queries, savings, Optional.empty(), Optional.empty());
     }
 

@@ -8,7 +8,6 @@ import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.MigrationDecision;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.base.text.UnreachableNote;
@@ -53,9 +52,9 @@ record DeploymentsView(
         SavingsSurvey savingsSurvey,
         Optional<String> chosenEnvironment,
         Optional<Requester> requester)
-        implements Deployments {
+        implements ClientDeployments {
     @Override
-    public Deployments environment(String environment) {
+    public ClientDeployments environment(String environment) {
         return new DeploymentsView(
                 context,
                 commands,
@@ -66,7 +65,7 @@ record DeploymentsView(
     }
 
     @Override
-    public Deployments onBehalfOf(Requester client) {
+    public ClientDeployments onBehalfOf(Requester client) {
         return new DeploymentsView(context, commands, queries, savingsSurvey, chosenEnvironment, Optional.of(client));
     }
 

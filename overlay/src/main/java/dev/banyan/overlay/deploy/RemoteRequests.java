@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.DeploymentBusyException;
 import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.core.Attribution;

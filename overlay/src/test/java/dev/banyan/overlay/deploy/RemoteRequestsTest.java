@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.DeployOptions;
-import dev.banyan.overlay.DeploymentBusyException;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
-import dev.banyan.overlay.OutsideLimitException;
-import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.node.Nodes;
@@ -40,7 +37,7 @@ class RemoteRequestsTest {
     static Path directory;
 
     private static Nodes nodes;
-    private static Deployments local;
+    private static ClientDeployments local;
 
     @BeforeAll
     static void start() {
@@ -53,7 +50,7 @@ class RemoteRequestsTest {
                             .with("banyan.labels.role", name)
                             .with("banyan.deploy.from", List.of("deployer")));
         }
-        local = nodes.party("g").at("deployer").deployments();
+        local = (ClientDeployments) nodes.party("g").at("deployer").deployments();
     }
 
     @AfterAll

@@ -1,12 +1,12 @@
 package dev.banyan.server.admin;
 
-import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.StateTable;
+import dev.banyan.overlay.deploy.ClientDeployments;
 import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
@@ -121,7 +121,7 @@ public interface AdminBackend {
 
     TopicBackend topics();
 
-    Deployments deployments();
+    ClientDeployments deployments();
 
     ImageBackend images();
 

@@ -1,6 +1,5 @@
 package dev.banyan.server.daemon;
 
-import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.NodeRole;
@@ -9,6 +8,7 @@ import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.deploy.ClientDeployments;
 import dev.banyan.overlay.group.records.RecordCodec;
 import dev.banyan.overlay.group.records.core.DurableRecord;
 import dev.banyan.overlay.group.status.NodeStatus;
@@ -232,8 +232,8 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
-    public Deployments deployments() {
-        return group.deployments();
+    public ClientDeployments deployments() {
+        return group.deploymentService().api();
     }
 
     @Override

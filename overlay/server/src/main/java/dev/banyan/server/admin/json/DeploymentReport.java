@@ -6,8 +6,9 @@ import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
-import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.deploy.ClientDeployments;
+import dev.banyan.overlay.deploy.Requester;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +74,7 @@ public record DeploymentReport(
         return of(status, null, Map.of(), Map.of());
     }
 
-    /** Builds a report that includes the results of {@link Deployments#requesters} and {@link Deployments#applications}. */
+    /** Builds a report that includes the results of {@link ClientDeployments#requesters} and {@link Deployments#applications}. */
     public static DeploymentReport of(
             DeploymentStatus status,
             @Nullable Savings savings,

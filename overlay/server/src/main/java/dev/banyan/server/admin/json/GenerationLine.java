@@ -2,7 +2,7 @@ package dev.banyan.server.admin.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.overlay.DeploymentGeneration;
-import dev.banyan.overlay.Requester;
+import dev.banyan.overlay.deploy.Requester;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ public record GenerationLine(
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
         String job) {
-    /** Converts a deployment's history. {@code requesters} is the result of {@link dev.banyan.overlay.Deployments#requesters}. */
+    /** Converts a deployment's history. {@code requesters} is the result of {@link dev.banyan.overlay.deploy.ClientDeployments#requesters}. */
     public static List<GenerationLine> history(
             List<DeploymentGeneration> generations, Map<String, Requester> requesters) {
         return generations.stream()

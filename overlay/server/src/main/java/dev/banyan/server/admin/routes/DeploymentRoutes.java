@@ -8,9 +8,9 @@ import dev.banyan.overlay.DeployedApplication;
 import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
-import dev.banyan.overlay.Deployments;
-import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.RollbackOptions;
+import dev.banyan.overlay.deploy.ClientDeployments;
+import dev.banyan.overlay.deploy.Requester;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.server.admin.json.DeploymentEnvironments;
@@ -38,20 +38,20 @@ final class DeploymentRoutes {
     /** Starts a command on the deployment named in the URL path. Used by both the admin and the remote port. */
     @FunctionalInterface
     interface Command {
-        CompletionStage<?> start(Deployments deployments, ApiRequest request);
+        CompletionStage<?> start(ClientDeployments deployments, ApiRequest request);
     }
 
     private DeploymentRoutes() {}
 
-    /** Returns the {@link Deployments} API, bound to the environment in the query if the query names one. */
-    static Deployments deploymentsFor(ApiRequest request) {
+    /** Returns the {@link ClientDeployments} API, bound to the environment in the query if the query names one. */
+    static ClientDeployments deploymentsFor(ApiRequest request) {
         return request.query()
                 .text(ENVIRONMENT)
                 .map(environment -> deploymentsFor(request, environment))
                 .orElseGet(request.backend()::deployments);
     }
 
-    static Deployments deploymentsFor(ApiRequest request, String environment) {
+    static ClientDeployments deploymentsFor(ApiRequest request, String environment) {
         try {
             return request.backend().deployments().environment(environment);
         } catch (IllegalArgumentException e) {
@@ -67,12 +67,12 @@ final class DeploymentRoutes {
     }
 
     static Route status(LocalRequest request) {
-        Deployments deployments = deploymentsFor(request);
+        ClientDeployments deployments = deploymentsFor(request);
         return okWhenDone(
                 requestedStatus(deployments, request).thenCompose(status -> detailedReport(deployments, status)));
     }
 
-    static CompletionStage<DeploymentStatus> requestedStatus(Deployments deployments, ApiRequest request) {
+    static CompletionStage<DeploymentStatus> requestedStatus(ClientDeployments deployments, ApiRequest request) {
         return request.query()
                 .text(GENERATION)
                 .map(id -> deployments.status(request.name(), id))
@@ -80,8 +80,8 @@ final class DeploymentRoutes {
     }
 
     /** Builds a report with the requesters, the applications and, after a success, the bytes saved. */
-    static CompletionStage<DeploymentReport> detailedReport(Deployments deployments, DeploymentStatus status) {
-        Deployments inEnvironment = deployments.environment(Environments.displayName(status.environment()));
+    static CompletionStage<DeploymentReport> detailedReport(ClientDeployments deployments, DeploymentStatus status) {
+        ClientDeployments inEnvironment = deployments.environment(Environments.displayName(status.environment()));
         Map<String, Requester> requesters = inEnvironment.requesters(status.plainName());
         Map<String, DeployedApplication> applications = inEnvironment.applications(status.plainName());
         DeploymentReport withoutSavings = DeploymentReport.of(status, null, requesters, applications);
@@ -97,22 +97,22 @@ final class DeploymentRoutes {
 
     static Route environments(LocalRequest request) {
         String name = request.name();
-        Deployments deployments = request.backend().deployments();
+        ClientDeployments deployments = request.backend().deployments();
         return ok(new DeploymentEnvironments(name, deployments.isDeployed(name), deployments.environments(name)));
     }
 
     static Route history(LocalRequest request) {
-        Deployments deployments = deploymentsFor(request);
+        ClientDeployments deployments = deploymentsFor(request);
         return history(deployments, request.name(), deployments.history(request.name()));
     }
 
-    static Route history(Deployments deployments, String name, List<DeploymentGeneration> generations) {
+    static Route history(ClientDeployments deployments, String name, List<DeploymentGeneration> generations) {
         return ok(new DeploymentHistory(
                 name, deployments.isDeployed(name), GenerationLine.history(generations, deployments.requesters(name))));
     }
 
     static Route deploy(LocalRequest request) {
-        Deployments deployments = deploymentsFor(request);
+        ClientDeployments deployments = deploymentsFor(request);
         DeployRequest body = request.body(DeployRequest.class);
         Path file = body.path();
         DeployOptions options = body.options();
@@ -125,11 +125,11 @@ final class DeploymentRoutes {
 
     /** Runs a command and defers its response, because copying or verifying a large version takes longer than the request timeout. */
     static Route execute(LocalRequest request, Command command) {
-        Deployments deployments = deploymentsFor(request);
+        ClientDeployments deployments = deploymentsFor(request);
         return request.port().deferredResponses.start(() -> command.start(deployments, request));
     }
 
-    static CompletionStage<?> promote(Deployments deployments, ApiRequest request) {
+    static CompletionStage<?> promote(ClientDeployments deployments, ApiRequest request) {
         PromoteRequest body = request.body(PromoteRequest.class);
         return body.dryRun()
                 ? deployments.planPromotion(request.name(), body.from(), body.version(), body.options())
@@ -138,22 +138,22 @@ final class DeploymentRoutes {
                         .thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> pause(Deployments deployments, ApiRequest request) {
+    static CompletionStage<?> pause(ClientDeployments deployments, ApiRequest request) {
         request.requireEmptyBody();
         return deployments.pause(request.name()).thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> verify(Deployments deployments, ApiRequest request) {
+    static CompletionStage<?> verify(ClientDeployments deployments, ApiRequest request) {
         request.requireEmptyBody();
         return deployments.verify(request.name()).thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> repair(Deployments deployments, ApiRequest request) {
+    static CompletionStage<?> repair(ClientDeployments deployments, ApiRequest request) {
         request.requireEmptyBody();
         return deployments.repair(request.name()).thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> resume(Deployments deployments, ApiRequest request) {
+    static CompletionStage<?> resume(ClientDeployments deployments, ApiRequest request) {
         ResumeRequest body = request.body(ResumeRequest.class);
         return body.decision()
                 .map(decision -> deployments.resume(request.name(), body.ignoreOffline(), decision))
@@ -161,12 +161,12 @@ final class DeploymentRoutes {
                 .thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> remove(Deployments deployments, ApiRequest request) {
+    static CompletionStage<?> remove(ClientDeployments deployments, ApiRequest request) {
         boolean deleteFiles = request.body(RemoveDeploymentRequest.class).deleteFiles();
         return deployments.remove(request.name(), deleteFiles).thenApply(DeploymentReport::of);
     }
 
-    static CompletionStage<?> rollback(Deployments deployments, ApiRequest request) {
+    static CompletionStage<?> rollback(ClientDeployments deployments, ApiRequest request) {
         RollbackOptions options = request.body(DeploymentRollbackRequest.class).options();
         return deployments.rollback(request.name(), options).thenApply(DeploymentReport::of);
     }

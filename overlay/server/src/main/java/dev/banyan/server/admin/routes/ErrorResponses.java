@@ -7,9 +7,9 @@ import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.extractUri;
 
-import dev.banyan.overlay.DeploymentBusyException;
-import dev.banyan.overlay.OutsideLimitException;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.DeploymentBusyException;
+import dev.banyan.overlay.deploy.OutsideLimitException;
 import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.admin.AdminSettings;

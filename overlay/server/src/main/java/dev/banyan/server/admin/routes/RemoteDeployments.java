@@ -6,8 +6,8 @@ import static dev.banyan.server.admin.routes.Responses.ok;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 
 import dev.banyan.overlay.DeploymentGeneration;
-import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.ClientDeployments;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.access.Permissions;
@@ -44,7 +44,7 @@ final class RemoteDeployments {
         String name = request.name();
         Caller caller = request.caller();
         // A generation in the query identifies its environment, even a removed one, so do not let view() choose.
-        Deployments view = request.query().text(GENERATION).isPresent()
+        ClientDeployments view = request.query().text(GENERATION).isPresent()
                 ? DeploymentRoutes.deploymentsFor(request)
                 : view(request, true);
         return onSuccess(
@@ -57,11 +57,11 @@ final class RemoteDeployments {
     }
 
     static Route history(RemoteRequest request) {
-        Deployments view = view(request, true);
+        ClientDeployments view = view(request, true);
         return DeploymentRoutes.history(view, request.name(), authorizeAndListHistory(request, view));
     }
 
-    private static List<DeploymentGeneration> authorizeAndListHistory(RemoteRequest request, Deployments view) {
+    private static List<DeploymentGeneration> authorizeAndListHistory(RemoteRequest request, ClientDeployments view) {
         String name = request.name();
         List<DeploymentGeneration> history = view.history(name);
         if (view.isDeployed(name) && !history.isEmpty()) {
@@ -90,9 +90,9 @@ final class RemoteDeployments {
     /**
      * Chooses the environment: the URL's, or else the only one of the deployment that the grant includes. If there is
      * none, uses the default one. If there are several, throws, unless the request is a read and one of them is the
-     * default. A grant for all environments leaves the choice to {@link Deployments}.
+     * default. A grant for all environments leaves the choice to {@link ClientDeployments}.
      */
-    private static Deployments view(RemoteRequest request, boolean isRead) {
+    private static ClientDeployments view(RemoteRequest request, boolean isRead) {
         if (request.query().text(ENVIRONMENT).isPresent() || request.caller().hasAllEnvironments()) {
             return DeploymentRoutes.deploymentsFor(request);
         }
@@ -108,22 +108,22 @@ final class RemoteDeployments {
                 + "); name one with --environment");
     }
 
-    static Deployments verificationView(RemoteRequest request) {
-        Deployments view = view(request, true);
+    static ClientDeployments verificationView(RemoteRequest request) {
+        ClientDeployments view = view(request, true);
         authorizeAndListHistory(request, view);
         return view;
     }
 
-    static Deployments promotionView(RemoteRequest request) {
+    static ClientDeployments promotionView(RemoteRequest request) {
         return DeploymentRoutes.deploymentsFor(request).onBehalfOf(request.requester(UnaryOperator.identity()));
     }
 
     /** Returns the API for a command on an existing deployment. The command itself checks the deployment's selector against the grant. */
-    static Deployments commandView(RemoteRequest request) {
+    static ClientDeployments commandView(RemoteRequest request) {
         return view(request, false).onBehalfOf(request.requester(UnaryOperator.identity()));
     }
 
-    static Route execute(RemoteRequest request, Deployments view, DeploymentRoutes.Command command) {
+    static Route execute(RemoteRequest request, ClientDeployments view, DeploymentRoutes.Command command) {
         return RemoteWork.start(request, () -> command.start(view, request));
     }
 
@@ -140,7 +140,7 @@ final class RemoteDeployments {
 
     private static void requireCoveredSource(RemoteRequest request, PromoteRequest promotion) {
         String name = request.name();
-        Deployments source = DeploymentRoutes.deploymentsFor(request, promotion.from());
+        ClientDeployments source = DeploymentRoutes.deploymentsFor(request, promotion.from());
         if (request.caller().grantSelector().isEmpty() || !source.isDeployed(name)) {
             return;
         }

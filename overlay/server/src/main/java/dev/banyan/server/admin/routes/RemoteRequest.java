@@ -2,10 +2,10 @@ package dev.banyan.server.admin.routes;
 
 import static dev.banyan.server.admin.routes.DeploymentRoutes.ENVIRONMENT;
 
-import dev.banyan.overlay.DeploymentBusyException;
 import dev.banyan.overlay.DeploymentPlan;
-import dev.banyan.overlay.Deployments;
-import dev.banyan.overlay.Requester;
+import dev.banyan.overlay.deploy.ClientDeployments;
+import dev.banyan.overlay.deploy.DeploymentBusyException;
+import dev.banyan.overlay.deploy.Requester;
 import dev.banyan.server.access.AuditEntry;
 import dev.banyan.server.access.AuditLog;
 import dev.banyan.server.access.Caller;
@@ -94,7 +94,7 @@ final class RemoteRequest extends ApiRequest {
     }
 
     /**
-     * Returns the client for {@link Deployments#onBehalfOf}. Throws if the request's {@code Idempotency-Key} has been used with another body.
+     * Returns the client for {@link ClientDeployments#onBehalfOf}. Throws if the request's {@code Idempotency-Key} has been used with another body.
      *
      * @param canonicalBody maps the body to a text that is the same for all repetitions of the request
      */

@@ -26,7 +26,7 @@ import static org.apache.pekko.http.javadsl.model.HttpMethods.POST;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
-import dev.banyan.overlay.Deployments;
+import dev.banyan.overlay.deploy.ClientDeployments;
 import dev.banyan.server.access.Verb;
 import dev.banyan.server.admin.registry.PushRegistry;
 import dev.banyan.server.admin.registry.PushRegistry.Operation;
@@ -238,7 +238,7 @@ final class RouteTable {
             String name,
             DeploymentRoutes.Command command,
             RemoteRule rule,
-            Function<RemoteRequest, Deployments> remoteView) {
+            Function<RemoteRequest, ClientDeployments> remoteView) {
         post(DEPLOYMENT + "/" + name)
                 .accepts(ENVIRONMENT)
                 .local(ADMIN_TOKEN, request -> DeploymentRoutes.execute(request, command))

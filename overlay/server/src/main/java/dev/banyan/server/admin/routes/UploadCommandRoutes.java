@@ -2,9 +2,9 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Deployments;
-import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.deploy.Requester;
 import dev.banyan.server.access.Verb;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.request.DeployUploadRequest;

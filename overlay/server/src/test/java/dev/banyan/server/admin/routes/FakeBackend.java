@@ -2,7 +2,6 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Delivery;
-import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
@@ -29,6 +28,7 @@ import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.TransferTraffic;
 import dev.banyan.overlay.base.storage.DurableBackup;
 import dev.banyan.overlay.base.storage.PruneReport;
+import dev.banyan.overlay.deploy.ClientDeployments;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.engine.state.Tables;
 import dev.banyan.overlay.engine.state.core.Entry;
@@ -680,9 +680,11 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public Deployments deployments() {
-        return (Deployments) Proxy.newProxyInstance(
-                Deployments.class.getClassLoader(), new Class<?>[] {Deployments.class}, (proxy, method, arguments) -> {
+    public ClientDeployments deployments() {
+        return (ClientDeployments) Proxy.newProxyInstance(
+                ClientDeployments.class.getClassLoader(),
+                new Class<?>[] {ClientDeployments.class},
+                (proxy, method, arguments) -> {
                     throw new OverlayException("there is no such deployment");
                 });
     }

@@ -1,4 +1,6 @@
-package dev.banyan.overlay;
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.OverlayException;
 
 /**
  * A {@link Requester}'s deployment must wait for a rollout or an earlier request. Nothing has changed. The request keeps its place in the queue if it is

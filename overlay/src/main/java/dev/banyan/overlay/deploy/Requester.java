@@ -1,10 +1,12 @@
-package dev.banyan.overlay;
+package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.Selector;
 import java.util.Optional;
 
 /**
- * The client on whose behalf a node executes a command; see {@link Deployments#onBehalfOf}. The application must have authenticated the
- * client. The subject and the job are each cut to one line of at most 200 characters.
+ * The client on whose behalf a node executes a command; see {@link ClientDeployments#onBehalfOf}. The caller must have authenticated the
+ * client. The subject and the job are each cut to one line of at most 200 characters, like a deployment's message.
  *
  * @param subject the person or pipeline, for the deployment history
  * @param job the URL or ID of the CI job, for the history; empty if there is none
@@ -15,7 +17,7 @@ import java.util.Optional;
 public record Requester(String subject, String job, String requestKey, Optional<Selector> limit) {
     /** Creates a requester. */
     public Requester {
-        subject = DeployOptions.toHistoryLine(subject);
-        job = DeployOptions.toHistoryLine(job);
+        subject = DeployOptions.defaults().withMessage(subject).message();
+        job = DeployOptions.defaults().withMessage(job).message();
     }
 }

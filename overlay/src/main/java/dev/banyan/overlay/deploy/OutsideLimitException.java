@@ -1,4 +1,6 @@
-package dev.banyan.overlay;
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.OverlayException;
 
 /** A command would affect members outside {@link Requester#limit}. Nothing has changed. */
 public final class OutsideLimitException extends OverlayException {
