@@ -104,8 +104,11 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
         String method = "BlockingPublisher.waitForSubscribers";
         NonBlockingThread.rejectBlocking(method);
         Duration atMost = Durations.checkedTimeout(method, timeout);
-        Await.result(publisher.awaitSubscribers(count, atMost), atMost.plus(LivePublisher.TIMEOUT_MARGIN));
-        Reference.reachabilityFence(this);
+        try {
+            Await.result(publisher.awaitSubscribers(count, atMost), atMost.plus(LivePublisher.TIMEOUT_MARGIN));
+        } finally {
+            Reference.reachabilityFence(this);
+        }
     }
 
     @Override

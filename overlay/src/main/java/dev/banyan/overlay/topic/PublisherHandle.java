@@ -77,12 +77,16 @@ final class PublisherHandle<T> implements Publisher<T> {
         if (takenByStream.getAndSet(true)) {
             return opener.get();
         }
-        wiring.unusedPublishers().forget(publisher);
-        Reference.reachabilityFence(this);
-        return publisher;
+        try {
+            wiring.unusedPublishers().forget(publisher);
+            return publisher;
+        } finally {
+            Reference.reachabilityFence(this);
+        }
     }
 
     @Override
+    @SuppressWarnings("ReachabilityFenceUsage") // the action keeps this handle reachable while the stage is pending
     public CompletionStage<Done> awaitSubscribers(int count, Duration atMost) {
         CompletionStage<Done> reached = publisher.awaitSubscribers(count, atMost);
         reached.whenComplete((_, _) -> Reference.reachabilityFence(this));

@@ -7,7 +7,6 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.base.text.CapturedLog;
-import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -102,7 +101,7 @@ class PublisherHandleTest extends SmallBufferTopic {
         assertThat(streams.outgoing.subList(2, 5)).noneMatch(stream -> stream.closed);
         assertThat(waiting.toCompletableFuture()).isNotDone();
         assertThat(leaks.ofAllThreads()).first().asString().contains("news", "Topic.publish");
-        Reference.reachabilityFence(kept);
-        Reference.reachabilityFence(subscriber);
+        assertThat(kept.tryPublish("still open")).isTrue();
+        assertThat(subscriber.completion().toCompletableFuture()).isNotDone();
     }
 }
