@@ -49,10 +49,7 @@ final class EffectRunner implements StreamHost {
                         receipt.stream(), publisher -> publisher.listener().receipt(receipt));
             case LiveEffect.Drop drop -> logs.dropReceived(drop.handle());
             case LiveEffect.RestartLog restart -> logs.begin(restart.stream(), restart.at());
-            case LiveEffect.RetireLog retire -> {
-                logs.retire(retire.stream());
-                endpoints.removePublisher(retire.stream());
-            }
+            case LiveEffect.RetireLog retire -> endpoints.removePublisher(retire.stream());
             case LiveEffect.DiscardLog discard -> {
                 logs.discard(discard.stream());
                 endpoints.removePublisher(discard.stream());

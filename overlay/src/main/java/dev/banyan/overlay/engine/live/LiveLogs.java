@@ -1,9 +1,11 @@
 package dev.banyan.overlay.engine.live;
 
+import dev.banyan.overlay.base.BufferPools;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,9 @@ import org.slf4j.LoggerFactory;
 /** Holds the buffered bytes of one group's streams, in one {@link StreamLog} each. Use it only on the group's event loop. */
 final class LiveLogs {
     private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
+
+    /** Copies up to this size use a plain array. That is faster than the buffer pool, whose code is slow until the JIT has compiled it. */
+    private static final int UNPOOLED_BYTES_MAX = 256 << 10;
 
     private static final class Log {
         final StreamLog bytes;
@@ -36,6 +41,9 @@ final class LiveLogs {
     private @Nullable StreamId cachedStreamId;
 
     private @Nullable Log cachedLog;
+
+    /** The last unpooled copy. This object holds one reference, so a count of 1 means that the reader has released it. */
+    private ByteBuf reusable = Unpooled.EMPTY_BUFFER;
 
     LiveLogs(ByteBufAllocator allocator) {
         this.allocator = allocator;
@@ -92,8 +100,20 @@ final class LiveLogs {
         return log(stream).bytes.slices(from, bytes);
     }
 
+    /** Copies a range into a heap buffer, which the caller owns. */
     ByteBuf copy(StreamId stream, long from, int bytes) {
-        return log(stream).bytes.copy(from, bytes);
+        return log(stream).bytes.copy(from, bytes, emptyHeapBuffer(bytes));
+    }
+
+    private ByteBuf emptyHeapBuffer(int bytes) {
+        if (bytes > UNPOOLED_BYTES_MAX) {
+            return BufferPools.forMessage(bytes).heapBuffer(bytes, bytes);
+        }
+        if (reusable.refCnt() > 1 || reusable.capacity() < bytes) {
+            // The previous buffer need not be released: it is not pooled, so the garbage collector frees it.
+            reusable = Unpooled.wrappedBuffer(new byte[bytes]);
+        }
+        return reusable.clear().retain();
     }
 
     void release(StreamId stream, long below) {
@@ -107,11 +127,6 @@ final class LiveLogs {
         }
         cachedStreamId = null;
         cachedLog = null;
-    }
-
-    /** Frees the copy buffer of a log that will rarely be read again. The log keeps its bytes. */
-    void retire(StreamId stream) {
-        log(stream).bytes.stopReusingCopyBuffer();
     }
 
     void discardAll() {

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.engine.live;
 
-import dev.banyan.overlay.base.BufferPools;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
@@ -33,12 +32,6 @@ final class StreamLog {
      * and retaining them would make the buffer pool keep spare buffers of each size.
      */
     private static final int RETAINED_BYTES_MIN = 32_768;
-
-    /**
-     * {@link #copy(long, int)} uses a plain array for ranges up to this size. That is faster than the buffer pool,
-     * whose code is slow until the JIT has compiled it.
-     */
-    private static final int UNPOOLED_BYTES_MAX = 16_384;
 
     /** Consecutive bytes in one buffer. */
     private static final class Segment {
@@ -89,14 +82,6 @@ final class StreamLog {
     private @Nullable Segment lastReadSegment;
 
     private int slabBytes = SLAB_BYTES_MIN;
-
-    /**
-     * The buffer that {@link #copy(long, int)} last returned for a small range, kept for reuse. This log holds one
-     * reference to it, so a reference count of 1 means that the caller has released the buffer.
-     */
-    private @Nullable ByteBuf reusable;
-
-    private boolean isBufferReuseStopped;
 
     StreamLog(ByteBufAllocator allocator, long begin) {
         this.allocator = allocator;
@@ -244,12 +229,9 @@ final class StreamLog {
         return parts;
     }
 
-    /** Copies a range into a heap buffer, which the caller owns. */
-    ByteBuf copy(long from, int bytes) {
+    /** Copies a range into an empty buffer, and returns that buffer. */
+    ByteBuf copy(long from, int bytes, ByteBuf copy) {
         requireHeld(from, bytes);
-        ByteBuf copy = bytes <= UNPOOLED_BYTES_MAX
-                ? smallBuffer(bytes)
-                : BufferPools.forMessage(bytes).heapBuffer(bytes, bytes);
         for (int i = segmentIndexOf(from); copy.readableBytes() < bytes; i++) {
             Segment segment = segment(i);
             int skip = (int) (from + copy.readableBytes() - segment.offset);
@@ -257,25 +239,6 @@ final class StreamLog {
             copy.writeBytes(segment.bytes, segment.bufferIndex + skip, part);
         }
         return copy;
-    }
-
-    /** Stops keeping a reusable buffer for copies, because the log will rarely be read again. */
-    void stopReusingCopyBuffer() {
-        isBufferReuseStopped = true;
-        reusable = null;
-    }
-
-    private ByteBuf smallBuffer(int bytes) {
-        if (isBufferReuseStopped) {
-            return Unpooled.wrappedBuffer(new byte[bytes]).clear();
-        }
-        ByteBuf buffer = reusable;
-        if (buffer == null || buffer.refCnt() > 1 || buffer.capacity() < bytes) {
-            // The previous buffer need not be released: it is not pooled, so the garbage collector frees it.
-            buffer = Unpooled.wrappedBuffer(new byte[bytes]);
-            reusable = buffer;
-        }
-        return buffer.clear().retain();
     }
 
     /** Returns the big-endian int at the offset. */
@@ -289,9 +252,10 @@ final class StreamLog {
         if (segment.holds(offset, Integer.BYTES)) {
             return segment.intAt(offset);
         }
-        ByteBuf copy = copy(offset, Integer.BYTES);
-        int number = copy.readInt();
-        copy.release();
-        return number;
+        return copy(
+                        offset,
+                        Integer.BYTES,
+                        Unpooled.wrappedBuffer(new byte[Integer.BYTES]).clear())
+                .readInt();
     }
 }

@@ -3,10 +3,13 @@ package dev.banyan.overlay.engine.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
+import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.Arrays;
 import java.util.List;
@@ -61,7 +64,8 @@ class StreamLogTest {
             int from = released + random.nextInt(appended - released);
             int wanted = 1 + random.nextInt(appended - from);
             byte[] expected = Arrays.copyOfRange(content, from, from + wanted);
-            assertThat(bytes(List.of(log.copy(begin + from, wanted)))).isEqualTo(expected);
+            assertThat(bytes(List.of(log.copy(begin + from, wanted, Unpooled.buffer()))))
+                    .isEqualTo(expected);
             assertThat(bytes(log.slices(begin + from, wanted))).isEqualTo(expected);
             if (random.nextInt(4) == 0) {
                 released = from;
@@ -131,7 +135,7 @@ class StreamLogTest {
         StreamLog log = new StreamLog(ALLOCATOR, 10);
         log.append(ALLOCATOR.directBuffer().writeZero(50));
 
-        assertThatThrownBy(() -> log.copy(5, 10)).hasMessageContaining("10 bytes at offset 5");
+        assertThatThrownBy(() -> log.copy(5, 10, Unpooled.buffer())).hasMessageContaining("10 bytes at offset 5");
         assertThatThrownBy(() -> log.slices(20, 41)).hasMessageContaining("41 bytes at offset 20");
         log.discard();
     }
@@ -192,16 +196,18 @@ class StreamLogTest {
 
     @Test
     void aSmallCopyIsReusedOnlyAfterItsRelease() {
-        StreamLog log = new StreamLog(ALLOCATOR, 0);
-        log.append(buffer(new byte[] {1, 2, 3, 4, 5}, 0, 5));
+        LiveLogs logs = new LiveLogs(ALLOCATOR);
+        StreamId stream = new StreamId("t", new NodeId("a", 1, "a:1"), 1);
+        logs.begin(stream, StreamPosition.START);
+        logs.append(stream, buffer(new byte[] {0, 0, 3, 4, 5}, 0, 5));
 
-        ByteBuf held = log.copy(0, 2);
-        ByteBuf released = log.copy(2, 2);
+        ByteBuf held = logs.copy(stream, 1, 2);
+        ByteBuf released = logs.copy(stream, 2, 2);
         released.release();
-        ByteBuf next = log.copy(4, 1);
+        ByteBuf next = logs.copy(stream, 4, 1);
 
         assertThat(next).isSameAs(released);
-        assertThat(bytes(List.of(held, next))).containsExactly(1, 2, 5);
-        log.discard();
+        assertThat(bytes(List.of(held, next))).containsExactly(0, 3, 5);
+        logs.discardAll();
     }
 }
