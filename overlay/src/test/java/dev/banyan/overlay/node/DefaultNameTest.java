@@ -43,6 +43,13 @@ class DefaultNameTest {
 
         String name = nameOf(OverlaySettings.load().withStateDirectory(directory));
 
-        assertThat(file).hasContent(name);
+        assertThat(file).hasContent("banyan-name 1\n" + name);
+    }
+
+    @Test
+    void aNameInTheFirstFormatIsKept() throws IOException {
+        Files.writeString(directory.resolve("name"), "banyan-name 1\nshop-3fa4c21b\n");
+
+        assertThat(nameOf(OverlaySettings.load().withStateDirectory(directory))).isEqualTo("shop-3fa4c21b");
     }
 }

@@ -45,6 +45,7 @@ public final class StateDirectory implements AutoCloseable {
 
     private static final String EDGES_FORMAT = "banyan-edges 1";
     private static final String CORES_FORMAT = "banyan-cores 1";
+    private static final String NAME_FORMAT = "banyan-name 1";
 
     private final Path directory;
     private final FileChannel guard;
@@ -214,7 +215,10 @@ public final class StateDirectory implements AutoCloseable {
     public static Optional<String> savedName(Path directory) {
         Path file = directory.resolve("name");
         try {
-            return readLines(file, NAME_FILE_BYTES_MAX).stream().findFirst().filter(Names.NODE.asMatchPredicate());
+            List<String> lines = readLines(file, NAME_FILE_BYTES_MAX);
+            return lines.indexOf(NAME_FORMAT) == 0
+                    ? lines.stream().skip(1).findFirst().filter(Names.NODE.asMatchPredicate())
+                    : Optional.empty();
         } catch (IOException e) {
             LOG.warn("ignoring {}: {}", file, e.toString());
             return Optional.empty();
@@ -224,7 +228,7 @@ public final class StateDirectory implements AutoCloseable {
     /** Saves the name that the node has chosen for itself. A failure is only logged. */
     public void rememberName(String name) {
         if (!savedName(directory).equals(Optional.of(name))) {
-            save("name", "the node's name ", (name + "\n").getBytes(StandardCharsets.UTF_8));
+            save("name", "the node's name ", (NAME_FORMAT + "\n" + name + "\n").getBytes(StandardCharsets.UTF_8));
         }
     }
 
