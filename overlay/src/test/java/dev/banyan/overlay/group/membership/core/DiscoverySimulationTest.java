@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -35,7 +36,7 @@ class DiscoverySimulationTest {
         }
     }
 
-    private static Supplier<SeedList> name(TreeSet<String> records) {
+    private static Supplier<SeedList> name(Set<String> records) {
         return () -> new SeedList(List.of(new SeedList.Seed("cache:1", List.copyOf(records))), false);
     }
 
