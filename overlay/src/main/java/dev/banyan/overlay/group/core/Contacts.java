@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,14 +77,13 @@ final class Contacts {
         return clusterList().contains(member);
     }
 
-    /** The other core nodes that have recently appeared in the cluster's list. */
-    List<NodeId> recentMembers(long nowNanos) {
-        if (nowNanos >= recentUntilNanos) {
-            return List.of();
-        }
-        Set<NodeId> earlier = new TreeSet<>(establishedMembers);
+    /** The other core nodes that have recently appeared in the cluster's list, or are in that list but unknown to the tree. */
+    List<NodeId> recentOrUnknownMembers(long nowNanos, Predicate<NodeId> isUnknown) {
+        boolean hasRecent = nowNanos < recentUntilNanos;
+        Set<NodeId> earlier = hasRecent ? new TreeSet<>(establishedMembers) : Set.of();
         return clusterList().stream()
-                .filter(member -> !member.name().equals(self.name()) && !earlier.contains(member))
+                .filter(member -> !member.name().equals(self.name()))
+                .filter(member -> (hasRecent && !earlier.contains(member)) || isUnknown.test(member))
                 .toList();
     }
 

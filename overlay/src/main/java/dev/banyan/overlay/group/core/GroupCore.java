@@ -225,8 +225,10 @@ public final class GroupCore {
 
     private final class View implements GroupView {
         @Override
-        public List<NodeId> recentlyJoinedMembers() {
-            return contacts.recentMembers(nowNanos);
+        public List<NodeId> possiblyDetachedMembers() {
+            StateCore stateCore = state;
+            return contacts.recentOrUnknownMembers(
+                    nowNanos, member -> stateCore != null && !stateCore.hasEntryOf(member));
         }
 
         @Override

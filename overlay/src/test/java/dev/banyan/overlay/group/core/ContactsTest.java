@@ -68,11 +68,12 @@ class ContactsTest {
         contacts.clusterChanged(List.of(core(1), core(2), core(3)), SECOND);
         contacts.clusterChanged(List.of(core(1), core(2), core(3)), 2 * SECOND);
         long stable = SECOND + Contacts.RECENT_NANOS;
-        assertThat(contacts.recentMembers(stable - 1)).containsExactly(core(2), core(3));
-        assertThat(contacts.recentMembers(stable)).isEmpty();
+        assertThat(contacts.recentOrUnknownMembers(stable - 1, _ -> false)).containsExactly(core(2), core(3));
+        assertThat(contacts.recentOrUnknownMembers(stable, _ -> false)).isEmpty();
+        assertThat(contacts.recentOrUnknownMembers(stable, core(3)::equals)).containsExactly(core(3));
 
         contacts.clusterChanged(List.of(core(1), core(2), core(4)), stable);
-        assertThat(contacts.recentMembers(stable)).containsExactly(core(4));
+        assertThat(contacts.recentOrUnknownMembers(stable, _ -> false)).containsExactly(core(4));
     }
 
     @Test

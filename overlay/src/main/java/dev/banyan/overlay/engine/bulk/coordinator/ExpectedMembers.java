@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The members for which the source of a transfer waits, because they had joined the group so recently when the transfer
- * began that the root may not know them yet. Only core nodes (the members of the Pekko cluster) are awaited, so the size of
+ * The members for which the source of a transfer waits, because the root may not know them: they have only just joined the
+ * group, or have never reached its tree. Only core nodes (the members of the Pekko cluster) are awaited, so the size of
  * the cluster bounds their number.
  */
 final class ExpectedMembers {
@@ -19,7 +19,7 @@ final class ExpectedMembers {
     ExpectedMembers(GroupView view, long deadlineNanos) {
         this.view = view;
         this.deadlineNanos = deadlineNanos;
-        this.awaited = new ArrayList<>(view.recentlyJoinedMembers());
+        this.awaited = new ArrayList<>(view.possiblyDetachedMembers());
     }
 
     /**

@@ -24,11 +24,10 @@ public interface GroupView {
     Optional<Site> siteOf(NodeId member);
 
     /**
-     * Returns the other core nodes that have recently appeared in the cluster's membership list. They may still be in a
-     * separate tree, which has yet to merge with this node's. They count as recent until the list has been unchanged
-     * for 10 s.
+     * Returns the other core nodes that the cluster lists, but that may be in a separate tree: those that are
+     * {@link Presence#JOINING}, and those that have appeared since the list was last unchanged for 10 s.
      */
-    List<NodeId> recentlyJoinedMembers();
+    List<NodeId> possiblyDetachedMembers();
 
     Presence presenceOf(NodeId member);
 

@@ -431,8 +431,8 @@ final class MemberTracker {
     }
 
     /**
-     * Called on the source of a new transfer, which need not be the root. The root might not yet know the nodes that
-     * have recently joined the group. So a transfer to all members does not end until those nodes appear in its results
+     * Called on the source of a new transfer, which need not be the root. The root might not know the nodes that
+     * have recently joined the group, or that cannot reach its tree. So a transfer to all members does not end until those nodes appear in its results
      * or depart, or a timeout expires.
      */
     void expectRecentMembers(TransferRecord transfer, long now) {

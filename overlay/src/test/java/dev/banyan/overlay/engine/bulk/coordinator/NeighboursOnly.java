@@ -22,7 +22,7 @@ public final class NeighboursOnly implements GroupView {
     }
 
     @Override
-    public List<NodeId> recentlyJoinedMembers() {
+    public List<NodeId> possiblyDetachedMembers() {
         return recent;
     }
 

@@ -2,8 +2,10 @@ package dev.banyan.overlay.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.MemberResult;
+import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.Transfer;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-class SilentRootTest {
+class MemberOutsideTreeTest {
     @Test
     void aSendThatBeginsBeforeTheRootIsReplacedReportsItAsGone(@TempDir Path directory) throws Exception {
         FaultInjector faults = new FaultInjector();
@@ -27,6 +29,27 @@ class SilentRootTest {
             assertThat(Nodes.answer(transfer::completion).missing())
                     .extracting(MemberResult::member, MemberResult::outcome)
                     .contains(tuple("a", MemberResult.Outcome.GONE));
+        }
+    }
+
+    @Test
+    void aSendReportsACoreNodeThatNeverReachesTheTreeAsGone(@TempDir Path directory) throws Exception {
+        try (Nodes nodes =
+                new Nodes(directory).startAll(List.of("a", "b"), s -> s.with("banyan.bulk.lost-patience", "2s"))) {
+            Nodes.Party party = nodes.party("g").receiveEverywhere();
+            Overlay unreachable = nodes.start(
+                    "c", s -> s.with("banyan.tree.root-preference", 200).with("banyan.link.advertised-port", 1));
+            Nodes.joined("c", unreachable.join("g"));
+            await().until(() -> party.at("b").members().size() == 3);
+
+            // Each send waits for the node, so together they outlast the 10 s for which it counts as new.
+            for (int send = 0; send < 7; send++) {
+                Transfer transfer = party.at("b").send(nodes.file(send + ".bin", 1_000));
+
+                assertThat(Nodes.answer(transfer::completion).missing())
+                        .extracting(MemberResult::member, MemberResult::outcome)
+                        .containsExactly(tuple("c", MemberResult.Outcome.GONE));
+            }
         }
     }
 }
