@@ -49,7 +49,7 @@ public abstract class LoopActor<M> {
     private final RestartPolicy restarts;
 
     /**
-     * The releasable messages in the mailbox. Whoever removes one owns it. Pekko's dead letters cannot serve this
+     * The releasable messages in the mailbox. The thread that removes one owns it. Pekko's dead letters cannot serve this
      * purpose, because their subscribers stop with the ActorSystem.
      */
     private final Queue<Parcel> undelivered = new ConcurrentLinkedQueue<>();

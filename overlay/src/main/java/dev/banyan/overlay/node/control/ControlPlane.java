@@ -168,15 +168,12 @@ public final class ControlPlane {
     }
 
     /**
-     * On a core node, leaves the cluster gracefully, and then runs the shutdown tasks of the node's ActorSystem, in which
+     * Leaves the cluster gracefully, if this is a core node, and then runs the shutdown tasks of the node's ActorSystem, in which
      * the admin API sends its last messages. May first block for up to a second, if a join request is unanswered.
      */
     public CompletableFuture<Done> leave() {
-        if (cluster.isEmpty()) {
-            return CompletableFuture.completedFuture(Done.getInstance());
-        }
         CoordinatedShutdown tasks = CoordinatedShutdown.get(actors.system());
-        return ListenerThreads.detach(cluster.get().leave())
+        return cluster.map(own -> ListenerThreads.detach(own.leave())).orElseGet(() -> CompletableFuture.completedFuture(Done.getInstance()))
                 .thenCompose(_ -> ListenerThreads.detach(tasks.runAll(CoordinatedShutdown.unknownReason())))
                 .toCompletableFuture();
     }
