@@ -2,6 +2,7 @@ package dev.banyan.overlay.node;
 
 import dev.banyan.overlay.group.enrol.IssuerLocation;
 import dev.banyan.overlay.group.enrol.Renewal;
+import dev.banyan.overlay.group.membership.SeedLookup;
 import dev.banyan.overlay.group.membership.core.CoreCluster;
 import dev.banyan.overlay.group.records.RecordVisits;
 import dev.banyan.overlay.group.records.RevocationPaths;
@@ -66,12 +67,14 @@ final class RecordExchange {
         if (wiring.credentials().isEmpty()) {
             return;
         }
-        CompletableFuture<Void> discovered =
-                wiring.settings().edge().isEdge() && wiring.seeds().current().awaitsDiscovery()
-                        ? wiring.seeds().refresh(Duration.ZERO)
-                        : CompletableFuture.completedFuture(null);
-        discovered
-                .thenCompose(_ -> visitAnchors())
+        List<String> known = anchors();
+        // A slow lookup of the seeds must not delay the visits to the anchors that are known without it.
+        CompletableFuture<Boolean> visitedKnown = visitAnchors();
+        CompletableFuture<Void> lookup = wiring.settings().edge().isEdge()
+                ? wiring.seeds().refresh(SeedLookup.SEARCH_INTERVAL)
+                : CompletableFuture.completedFuture(null);
+        lookup.thenCompose(_ -> anchors().equals(known) ? visitedKnown : visitAnchors())
+                .thenCombine(visitedKnown, Boolean::logicalOr)
                 .completeOnTimeout(
                         false, wiring.settings().link().handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .join();
@@ -98,7 +101,7 @@ final class RecordExchange {
                                 .orElse(List.of()),
                         coreAddresses,
                         wiring.settings().edge().isEdge()
-                                ? wiring.seeds().current().listed()
+                                ? wiring.seeds().current().targets()
                                 : List.<String>of())
                 .flatMap(List::stream)
                 .filter(address -> !address.equals(wiring.linkAddress()))
