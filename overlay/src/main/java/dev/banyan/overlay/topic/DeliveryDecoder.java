@@ -104,6 +104,10 @@ final class DeliveryDecoder<T> {
         skipsOwn = skips;
     }
 
+    boolean skipsOwn() {
+        return skipsOwn;
+    }
+
     /** Sets the listener for messages that are addressed only to other members, and thus not delivered. */
     void onAddressedToOthers(ObjLongConsumer<PublisherId> listener) {
         addressedToOthersListener = listener;

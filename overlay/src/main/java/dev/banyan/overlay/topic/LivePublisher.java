@@ -66,6 +66,8 @@ final class LivePublisher<T> {
     private boolean batchNeedsReport;
 
     private boolean timerRunning;
+    private boolean isSkippedLocally;
+    private volatile boolean hasLostMessages;
     private Runnable cancelTimer = () -> {};
 
     /** The latest acknowledgement, while it is withheld because nobody can have received the messages. */
@@ -260,6 +262,11 @@ final class LivePublisher<T> {
     /** Whether an acknowledgement currently requires a stored copy. */
     boolean awaitsStore() {
         return awaitsStore.getAsBoolean();
+    }
+
+    /** Whether the publisher has failed with messages in its buffer. */
+    boolean hasLostMessages() {
+        return hasLostMessages;
     }
 
     /** The maximum number of pending receipts. One more is reserved for {@link #close}. */
@@ -502,7 +509,7 @@ final class LivePublisher<T> {
      */
     private void acknowledge(Runnable acknowledgement) {
         GroupContact contact = wiring.resolver().contact();
-        if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || !subscriberWaiters.hasNoSubscribers()) {
+        if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || hasReceivingSubscriber()) {
             withheldAck = null;
             acknowledgement.run();
             cancelTimerIfFinished();
@@ -518,6 +525,12 @@ final class LivePublisher<T> {
             }
             withheldAck = acknowledgement;
         }
+    }
+
+    private boolean hasReceivingSubscriber() {
+        // The flag stays set, because the count still includes this node for a while after its subscription has ended.
+        isSkippedLocally |= wiring.survey().subscribesOnlyToOthers(wiring.topic());
+        return subscriberWaiters.memberCount() > (isSkippedLocally ? 1 : 0);
     }
 
     private void retryWithheld() {
@@ -604,13 +617,13 @@ final class LivePublisher<T> {
         public void failed(String reason) {
             synchronized (lock) {
                 if (!outbox.isWritten()) {
+                    hasLostMessages = true;
                     LOG.warn("publisher {} has lost {} unsent bytes: {}", name(), outbox.bufferedBytes(), reason);
                 }
                 outbox.clear();
                 if (stopReason.isEmpty()) {
-                    stop(reason);
+                    stop(hasLostMessages ? reason + ", and its last messages were not sent" : reason);
                 }
-
                 if (storedAcks != null) {
                     storedAcks.fail(reason);
                 }

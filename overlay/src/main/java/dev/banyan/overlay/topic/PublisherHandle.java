@@ -25,6 +25,7 @@ final class PublisherHandle<T> implements Publisher<T> {
     private final Supplier<LivePublisher<T>> opener;
     private final LivePublisher<T> publisher;
     private final AtomicBoolean takenByStream = new AtomicBoolean();
+    private volatile boolean closed;
 
     /** @param opener opens this handle's publisher, and one for each further run of a sink or flow */
     PublisherHandle(TopicWiring wiring, Supplier<LivePublisher<T>> opener) {
@@ -72,9 +73,9 @@ final class PublisherHandle<T> implements Publisher<T> {
         return new FlowSubscriber<>(takeForStream(), wiring.runtime().listeners());
     }
 
-    /** Returns a publisher that the caller must close: this handle's the first time, and then a new one. */
+    /** Returns a publisher that the caller must close: this handle's the first time, and then a new one, unless this handle was closed. */
     private LivePublisher<T> takeForStream() {
-        if (takenByStream.getAndSet(true)) {
+        if (takenByStream.getAndSet(true) && !closed) {
             return opener.get();
         }
         try {
@@ -95,12 +96,14 @@ final class PublisherHandle<T> implements Publisher<T> {
 
     @Override
     public CompletionStage<Done> closeAsync() {
+        closed = true;
         return publisher.close();
     }
 
     @Override
     public void close() {
         NonBlockingThread.rejectBlocking("Publisher.close");
+        closed = true;
         publisher.closeAndWait();
     }
 }

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
@@ -28,7 +29,10 @@ final class SharedPublishers {
         }
     }
 
-    /** Has only open publishers. Concurrent, because one that stops removes itself under its own lock. */
+    /**
+     * The open publishers, and those that have lost messages, until a call has thrown that failure. Concurrent, because
+     * a publisher that stops removes itself under its own lock.
+     */
     private final Map<String, Shared> byTopic = new ConcurrentHashMap<>();
 
     /**
@@ -44,6 +48,11 @@ final class SharedPublishers {
                 shared.blocking.sendAndWait(message);
                 shared.wasAcknowledged = true;
             }
+        } catch (OverlayException e) {
+            if (e.reason() == OverlayException.Reason.CLOSED) {
+                byTopic.remove(wiring.topic(), shared);
+            }
+            throw e;
         } finally {
             release(wiring, shared);
         }
@@ -61,7 +70,11 @@ final class SharedPublishers {
     private Shared open(TopicWiring wiring) {
         Shared shared = new Shared(wiring);
         byTopic.put(wiring.topic(), shared);
-        shared.publisher.whenStopped(() -> byTopic.remove(wiring.topic(), shared));
+        shared.publisher.whenStopped(() -> {
+            if (!shared.publisher.hasLostMessages()) {
+                byTopic.remove(wiring.topic(), shared);
+            }
+        });
         wiring.unusedPublishers().closeWhen(shared.publisher, () -> removeIfIdle(wiring, shared));
         return shared;
     }

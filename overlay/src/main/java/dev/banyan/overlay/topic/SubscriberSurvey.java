@@ -51,6 +51,15 @@ final class SubscriberSurvey {
         subscriptions.remove(subscription);
     }
 
+    /** Whether this node subscribes to a topic, but only to the messages of other nodes. */
+    boolean subscribesOnlyToOthers(String topic) {
+        List<Boolean> skipsOwn = subscriptions.entrySet().stream()
+                .filter(open -> TopicFilter.selects(open.getValue(), topic))
+                .map(open -> open.getKey().skipsOwn())
+                .toList();
+        return !skipsOwn.isEmpty() && !skipsOwn.contains(false);
+    }
+
     /** Records a delivery, because the subscription may end before the publisher asks. */
     synchronized void recordDelivery(PublisherId publisher, long number) {
         lastDelivered.merge(publisher.toString(), number, Math::max);

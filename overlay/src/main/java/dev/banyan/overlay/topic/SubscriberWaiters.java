@@ -78,7 +78,7 @@ final class SubscriberWaiters {
         waiters.clear();
     }
 
-    synchronized boolean hasNoSubscribers() {
-        return memberCount == 0;
+    synchronized int memberCount() {
+        return memberCount;
     }
 }

@@ -234,6 +234,11 @@ final class SubscriptionReader<T> {
                 .or(() -> incoming instanceof StoredSubscription stored ? stored.initialCursor() : Optional.empty());
     }
 
+    /** Whether the subscription omits this node's messages. Any thread that has found it in the {@link SubscriberSurvey}. */
+    boolean skipsOwn() {
+        return decoder.skipsOwn();
+    }
+
     boolean isDurable() {
         return durable != null;
     }

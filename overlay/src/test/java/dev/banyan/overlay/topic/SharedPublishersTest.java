@@ -65,11 +65,13 @@ class SharedPublishersTest extends SmallBufferTopic {
     }
 
     @Test
-    void aPublisherThatFailsLogsWhatItLostAndIsReplaced() {
+    void theNextCallThrowsIfBufferedMessagesWereLost() {
         pumpWhile(() -> topic.publish("first"));
         topic.publish("buffered");
 
         streams.outgoing.getFirst().listener.failed("an internal error");
+        assertThatThrownBy(() -> topic.publish("refused"))
+                .hasMessageContainingAll("an internal error", "were not sent");
         pumpWhile(() -> topic.publish("next"));
 
         assertThat(log.warnings()).singleElement().asString().contains("news", "lost 20 unsent bytes");

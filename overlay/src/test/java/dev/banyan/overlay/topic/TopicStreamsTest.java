@@ -250,6 +250,8 @@ class TopicStreamsTest {
         publisher.closeAsync();
         assertThat(failure(running.second())).hasMessageContaining("it is closed");
         assertThat(failure(running.first())).hasMessageContaining("it is closed");
+        assertThat(failure(Source.single("restarted").runWith(publisher.sink(), system)))
+                .hasMessageContaining("it is closed");
     }
 
     @Test
