@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
  * @param dataAddress where the node accepts links, {@code host:port}
  * @param publisherNumbers the counter that numbers the node's publishers
  * @param giveUp stops the node, for the given reason; must not block
- * @param seeded whether this node has a seed other than itself
+ * @param seeded tells whether this node currently has a seed other than itself
  * @param starved tells whether this node is persistently short of CPU time; on a core node, also true if a tree
  *     neighbour is
  */
@@ -37,7 +37,7 @@ public record GroupHost(
 
         Consumer<String> giveUp,
 
-        boolean seeded,
+        BooleanSupplier seeded,
         LongSupplier nanoClock,
         BooleanSupplier starved,
         MessageSignatures signatures) {

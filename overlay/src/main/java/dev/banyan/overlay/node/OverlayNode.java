@@ -616,7 +616,7 @@ public final class OverlayNode implements Overlay {
                     settings.transfer(),
                     publisherNumbers,
                     OverlayNode.this::stopOnFatalError,
-                    settings.edge().isEdge() || settings.hasSeedsOtherThan(current.address()),
+                    () -> settings.edge().isEdge() || control.seeds().current().mayHaveOtherThan(self.address()),
                     clock,
                     // A core node also counts as short of CPU if a neighbour is, so that it is slower to drop that
                     // neighbour. Near the root, dropping one would move a large subtree.

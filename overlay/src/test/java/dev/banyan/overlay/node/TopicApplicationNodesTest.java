@@ -2,6 +2,7 @@ package dev.banyan.overlay.node;
 
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +12,7 @@ import dev.banyan.overlay.Await;
 import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
@@ -185,6 +187,9 @@ class TopicApplicationNodesTest {
     void aNodeWithSeedsAcknowledgesNothingBeforeItHasMetAnotherMember() {
         Group lost = Await.result(nodes.node("b").join("lost"), SOON);
         Group found = Await.result(nodes.node("b").join("found"), SOON);
+        lost.topic("news", TopicCodec.text())
+                .onMessage(ListenOptions.latest().withoutOwnMessages(), _ -> {})
+                .waitUntilReady(SOON);
         CompletionStage<Receipt> unheard =
                 lost.topic("news", TopicCodec.text()).publisher().publish("x");
         CompletionStage<Receipt> heard =
@@ -198,5 +203,14 @@ class TopicApplicationNodesTest {
 
         nodes.node("a").join("found");
         assertThat(heard).succeedsWithin(SOON);
+    }
+
+    @Test
+    void aSoleInstancePublishesIfItsRegistryListsNoOther() {
+        try (Overlay sole = Overlay.start(Nodes.settings("sole").withDiscovery(List::of))) {
+            Topic<String> news = sole.join("g", SOON).topic("news", TopicCodec.text());
+
+            assertThatCode(() -> news.publish("x")).doesNotThrowAnyException();
+        }
     }
 }

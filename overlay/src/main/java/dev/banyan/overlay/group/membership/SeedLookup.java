@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,13 +32,15 @@ public final class SeedLookup {
      * @param discovery the application's supplier of further seeds
      * @param ownHost the host that the node advertises
      * @param resolvesNames false if a proxy resolves them
+     * @param refusal returns why a seed must not be dialled, as the rest of a sentence that starts with "seeds"; may block
      */
     public record Sources(
             String node,
             List<String> configured,
             Optional<Supplier<List<String>>> discovery,
             String ownHost,
-            boolean resolvesNames) {}
+            boolean resolvesNames,
+            Function<String, Optional<String>> refusal) {}
 
     /** The interval between lookups while a node is searching. */
     public static final Duration SEARCH_INTERVAL = Duration.ofSeconds(1);
@@ -96,10 +99,20 @@ public final class SeedLookup {
         sources.discovery().ifPresent(this::ask);
         List<SeedList.Seed> seeds = Stream.concat(sources.configured().stream(), supplied.orElse(List.of()).stream())
                 .distinct()
+                .filter(this::isAllowed)
                 .map(seed ->
                         sources.resolvesNames() ? resolve(seed, sources.ownHost()) : new SeedList.Seed(seed, List.of()))
                 .toList();
         current = new SeedList(seeds, sources.discovery().isPresent() && supplied.isEmpty());
+    }
+
+    /** Tested at every lookup, because the addresses of a name can change. */
+    private boolean isAllowed(String seed) {
+        Optional<String> refusal = sources.refusal().apply(seed);
+        if (refusal.isPresent() && warnings.shouldLog(System.nanoTime())) {
+            LOG.warn("node {}: seeds {}", sources.node(), refusal.get());
+        }
+        return refusal.isEmpty();
     }
 
     private void ask(Supplier<List<String>> discovery) {

@@ -8,10 +8,10 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,8 +58,8 @@ public final class Exposure {
                     insecure || encrypted,
                     CHANNEL_REFUSAL);
         }
-        if (dialsOnlyLoopback(settings.edge(), settings.security())) {
-            remoteSeedRefusal(settings.edge().seeds()).ifPresent(reason -> {
+        for (String seed : settings.edge().seeds()) {
+            seedRefusal(settings, seed).ifPresent(reason -> {
                 throw banyanSection.invalid("edge-seeds", reason);
             });
         }
@@ -83,38 +83,28 @@ public final class Exposure {
         }
     }
 
-    /** Checking listen addresses is not enough for an edge node, which can send unencrypted traffic to a seed just by dialling it. */
-    private static boolean dialsOnlyLoopback(EdgeSettings edge, SecuritySettings security) {
-        return edge.isEdge() && !security.insecure() && security.credentials().isEmpty();
-    }
-
-    /** Returns a supplier that throws instead of returning a seed that {@code banyan.edge-seeds} could not contain. */
-    static Supplier<List<String>> checked(
-            Supplier<List<String>> discovery, EdgeSettings edge, SecuritySettings security) {
-        return () -> {
-            List<String> seeds = List.copyOf(discovery.get());
-            if (dialsOnlyLoopback(edge, security)) {
-                remoteSeedRefusal(seeds).ifPresent(reason -> {
-                    throw new IllegalArgumentException("seeds " + reason);
-                });
-            }
-            return seeds;
-        };
-    }
-
-    private static Optional<String> remoteSeedRefusal(List<String> seeds) {
-        return seeds.stream()
-                .filter(seed -> !resolvesToLoopback(seed))
-                .findFirst()
-                .map(seed -> "must be loopback addresses unless banyan.security allows others, was '" + seed
-                        + "': without certificates, traffic is not encrypted; set banyan.security.certificate,"
-                        + " key and trusted, or set banyan.security.insecure = on if the network is trusted");
+    /**
+     * Returns why the node must not dial a seed. Checking listen addresses is not enough for an edge node, which can send
+     * unencrypted traffic just by dialling. May block to resolve a name.
+     */
+    static Optional<String> seedRefusal(NodeSettings settings, String seed) {
+        SecuritySettings security = settings.security();
+        if (!settings.edge().isEdge()
+                || security.insecure()
+                || security.credentials().isPresent()
+                || resolvesToLoopback(seed)) {
+            return Optional.empty();
+        }
+        return Optional.of("must be loopback addresses unless banyan.security allows others, was '" + seed
+                + "': without certificates, traffic is not encrypted; set banyan.security.certificate,"
+                + " key and trusted, or set banyan.security.insecure = on if the network is trusted");
     }
 
     private static boolean resolvesToLoopback(String address) {
         try {
-            return InetAddress.getByName(DataAddress.parse(address).getHostString())
-                    .isLoopbackAddress();
+            return Arrays.stream(
+                            InetAddress.getAllByName(DataAddress.parse(address).getHostString()))
+                    .allMatch(InetAddress::isLoopbackAddress);
         } catch (UnknownHostException e) {
             return false;
         }

@@ -121,7 +121,7 @@ public record NodeSettings(
                 ListenSettings.from(banyan.section("control")),
                 security,
                 addresses(banyan, "seed-nodes", 7350),
-                discovery.map(supplier -> Exposure.checked(supplier, edge, security)),
+                discovery,
                 edge,
                 banyan.flag("light"),
                 logLevel(banyan),
@@ -170,11 +170,6 @@ public record NodeSettings(
         });
     }
 
-    /** Whether a core node looks for other nodes than the one at this control address. */
-    public boolean hasSeedsOtherThan(String address) {
-        return discovery.isPresent() || seeds.stream().anyMatch(seed -> !seed.equals(address));
-    }
-
     /** Whether the node has seeds, or will get them from the application. */
     public boolean hasSeeds() {
         return edge.isEdge() || discovery.isPresent() || !seeds.isEmpty();
@@ -182,14 +177,14 @@ public record NodeSettings(
 
     /** The sources of the seeds for this node's role. */
     public SeedLookup.Sources seedSources() {
-        return edge.isEdge()
-                ? new SeedLookup.Sources(
-                        name,
-                        edge.seeds(),
-                        discovery,
-                        link.listen().advertisedHost(),
-                        link.proxy().proxy().isEmpty())
-                : new SeedLookup.Sources(name, seeds, discovery, control.advertisedHost(), true);
+        boolean isEdge = edge.isEdge();
+        return new SeedLookup.Sources(
+                name,
+                isEdge ? edge.seeds() : seeds,
+                discovery,
+                (isEdge ? link.listen() : control).advertisedHost(),
+                !isEdge || link.proxy().proxy().isEmpty(),
+                seed -> Exposure.seedRefusal(this, seed));
     }
 
     /** The nodes whose deployments this node follows. */

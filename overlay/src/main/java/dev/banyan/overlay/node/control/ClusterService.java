@@ -86,7 +86,7 @@ public final class ClusterService {
                 new CoreCluster.Core(settings.name(), address, setup.linkAddress()),
                 state.map(StateDirectory::edgeEpoch).orElse(0L),
                 formerMembers().size(),
-                settings.hasSeedsOtherThan(address));
+                seeds.current().mayHaveOtherThan(address));
         this.coreNodes = new CoreNodes(directory, epoch -> {
             state.ifPresent(saved -> runOnControlThread(() -> saved.rememberEdgeEpoch(epoch)));
             tell(new Membership.Synchronise());

@@ -173,7 +173,8 @@ public final class ControlPlane {
      */
     public CompletableFuture<Done> leave() {
         CoordinatedShutdown tasks = CoordinatedShutdown.get(actors.system());
-        return cluster.map(own -> ListenerThreads.detach(own.leave())).orElseGet(() -> CompletableFuture.completedFuture(Done.getInstance()))
+        return cluster.map(own -> ListenerThreads.detach(own.leave()))
+                .orElseGet(() -> CompletableFuture.completedFuture(Done.getInstance()))
                 .thenCompose(_ -> ListenerThreads.detach(tasks.runAll(CoordinatedShutdown.unknownReason())))
                 .toCompletableFuture();
     }

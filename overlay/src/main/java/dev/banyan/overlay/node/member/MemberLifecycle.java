@@ -10,6 +10,7 @@ import dev.banyan.overlay.topic.GroupContact;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,7 +22,8 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
     private final LongSupplier nanoClock;
 
     private volatile long rootSinceNanos;
-    private volatile boolean awaitsContact;
+    private final BooleanSupplier seeded;
+    private volatile boolean hasMetMember;
     /**
      * The discovery of topic stores at the current parent. Joining waits for it, so that the first subscription knows
      * whether its topic is stored.
@@ -40,20 +42,20 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
         this.features = features;
         this.nanoClock = host.nanoClock();
         this.rootSinceNanos = nanoClock.getAsLong();
-        this.awaitsContact = host.seeded();
+        this.seeded = host.seeded();
     }
 
     void onEvent(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged moved) {
             moved.to().ifPresent(parent -> currentDiscovery = features.durableTopics.discoverStores(parent));
-            if (awaitsContact) {
+            if (awaitsContact()) {
                 firstDiscovery = currentDiscovery.toCompletableFuture();
             }
         }
         if (event instanceof OverlayEvent.ParentChanged changed && changed.to().isEmpty()) {
             rootSinceNanos = nanoClock.getAsLong();
         } else if (event instanceof OverlayEvent.ParentChanged || event instanceof OverlayEvent.ChildAttached) {
-            awaitsContact = false;
+            hasMetMember = true;
         }
     }
 
@@ -69,11 +71,11 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     /** Whether this node has seeds, but has not had a parent or a child yet. */
     boolean awaitsContact() {
-        return awaitsContact;
+        return !hasMetMember && seeded.getAsBoolean();
     }
 
     GroupContact contact() {
-        if (!awaitsContact && firstDiscovery.isDone()) {
+        if (!awaitsContact() && firstDiscovery.isDone()) {
             return GroupContact.ESTABLISHED;
         }
         return features.sessions.hasLeft() ? GroupContact.MISSED : GroupContact.AWAITED;

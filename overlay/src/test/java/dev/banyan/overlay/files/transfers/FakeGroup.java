@@ -39,7 +39,7 @@ public final class FakeGroup implements GroupContext {
             null,
             new AtomicInteger(),
             reason -> {},
-            false,
+            () -> false,
             System::nanoTime,
             () -> false,
             MessageSignatures.none());

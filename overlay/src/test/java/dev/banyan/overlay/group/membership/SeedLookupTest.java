@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class SeedLookupTest {
     private static SeedLookup lookup(Supplier<List<String>> discovery) {
-        return new SeedLookup(
-                new SeedLookup.Sources("n", List.of("127.0.0.9:1"), Optional.of(discovery), "127.0.0.1", true));
+        return new SeedLookup(new SeedLookup.Sources(
+                "n", List.of("127.0.0.9:1"), Optional.of(discovery), "127.0.0.1", true, _ -> Optional.empty()));
     }
 
     /** Waits for a running lookup, and then for a new one. */
@@ -72,8 +72,8 @@ class SeedLookupTest {
 
     @Test
     void aNameIsLeftToTheProxy() {
-        SeedLookup lookup = new SeedLookup(
-                new SeedLookup.Sources("n", List.of("localhost:2"), Optional.empty(), "127.0.0.1", false));
+        SeedLookup lookup = new SeedLookup(new SeedLookup.Sources(
+                "n", List.of("localhost:2"), Optional.empty(), "127.0.0.1", false, _ -> Optional.empty()));
 
         assertThat(lookUpAgain(lookup)).isEqualTo(SeedList.of(List.of("localhost:2"), false));
     }

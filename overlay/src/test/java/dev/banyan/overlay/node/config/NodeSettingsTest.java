@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigException;
@@ -7,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.membership.SeedLookup;
 import dev.banyan.overlay.node.Nodes;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
@@ -17,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,14 +57,15 @@ class NodeSettingsTest {
     @Test
     void anUnencryptedEdgeNodeRefusesASuppliedSeedOnAnotherMachine() {
         OverlaySettings edge = Nodes.settings("a").with("banyan.role", "edge");
-        Supplier<List<String>> checked = NodeSettings.from(
+        SeedLookup lookup = new SeedLookup(NodeSettings.from(
                         Section.at(edge.config(), "banyan"),
                         UnaryOperator.identity(),
-                        Optional.of(() -> List.of("192.0.2.1:7360")))
-                .discovery()
-                .orElseThrow();
+                        Optional.of(() -> List.of("192.0.2.1:7360", "127.0.0.1:7360")))
+                .seedSources());
 
-        assertThatThrownBy(checked::get).hasMessageContainingAll("loopback", "192.0.2.1:7360");
+        lookup.refresh(Duration.ZERO).join();
+
+        assertThat(lookup.current().targets()).containsExactly("127.0.0.1:7360");
     }
 
     @Test

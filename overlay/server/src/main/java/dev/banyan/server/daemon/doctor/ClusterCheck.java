@@ -64,10 +64,7 @@ final class ClusterCheck {
         for (String listed : nodeSettings.seeds()) {
             SeedList.Seed seed =
                     SeedLookup.resolve(listed, nodeSettings.control().advertisedHost());
-            seeds.addAll(
-                    listed.equals(ownAddress) || seed.resolved().equals(List.of(ownAddress))
-                            ? List.of(ownAddress)
-                            : seed.targets());
+            seeds.addAll(seed.isOnly(ownAddress) ? List.of(ownAddress) : seed.targets());
         }
         boolean isSeed = seeds.removeIf(ownAddress::equals);
         if (!isLoopback(nodeSettings.control().advertisedHost())) {

@@ -18,9 +18,14 @@ public record SeedList(List<Seed> seeds, boolean awaitsDiscovery) {
      * @param resolved {@code address:port} for each address of a host name; empty for an IP address or an unknown name
      */
     public record Seed(String listed, List<String> resolved) {
-        /** The addresses of a name that has several. Otherwise the listed form, which each connection resolves anew. */
+        /** The addresses of a name that has several. Otherwise the listed form, which each connection resolves again. */
         public List<String> targets() {
             return resolved.size() > 1 ? resolved : List.of(listed);
+        }
+
+        /** Whether this seed stands for no other address than this one. */
+        public boolean isOnly(String address) {
+            return listed.equals(address) || resolved.equals(List.of(address));
         }
     }
 
@@ -28,6 +33,11 @@ public record SeedList(List<Seed> seeds, boolean awaitsDiscovery) {
     public static SeedList of(List<String> listed, boolean awaitsDiscovery) {
         return new SeedList(
                 listed.stream().map(seed -> new Seed(seed, List.of())).toList(), awaitsDiscovery);
+    }
+
+    /** Whether a seed may be another node than the one at this control address. */
+    public boolean mayHaveOtherThan(String address) {
+        return awaitsDiscovery || !seeds.stream().allMatch(seed -> seed.isOnly(address));
     }
 
     public List<String> listed() {
