@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param limitBitsPerSecond the maximum rate at which each node sends this transfer; 0 for no limit
  * @param links the number of open connections that carry this transfer
  * @param longestStall the longest time between two verified chunks, excluding the wait for the first
- * @param detail why the transfer failed or ended early; empty otherwise
+ * @param detail why the transfer is queued, has failed or has ended early; empty otherwise
  * @param outcome the outcome as far as this node knows; empty until it is known, which can be before the transfer ends
  * @param receivers on the source, the progress of all recipients, including late joiners; empty on other nodes
  * @param isDirectory whether a directory is transferred

@@ -410,7 +410,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     @Override
     public void execute(CoordinatorEffect.HostEffect effect) {
         switch (effect) {
-            case CoordinatorEffect.ResultsChanged _ -> {
+            case CoordinatorEffect.ResultsChanged _, CoordinatorEffect.Queued _ -> {
                 // Ignored; tests poll the outcome.
             }
             case CoordinatorEffect.Start start -> node.transfers().start(start);

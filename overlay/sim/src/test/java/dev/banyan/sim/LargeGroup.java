@@ -330,6 +330,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
                 throw new AssertionError("the file is refused: " + refused.reason());
             case CoordinatorEffect.MakePlan plan -> makePlan(plan);
             case CoordinatorEffect.Start _,
+                    CoordinatorEffect.Queued _,
                     CoordinatorEffect.End _,
                     CoordinatorEffect.CloseBulkLinks _,
                     CoordinatorEffect.SetPlannedParents _,

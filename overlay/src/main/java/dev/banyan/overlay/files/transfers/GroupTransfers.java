@@ -26,6 +26,7 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
 import dev.banyan.overlay.files.release.Releases;
 import dev.banyan.overlay.files.release.receive.ReceiveCompletion;
@@ -260,6 +261,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             case CoordinatorEffect.ResultsChanged changed ->
                 resultsChanged(changed.id(), group.core().outcome(changed.id()));
             case CoordinatorEffect.Start start -> start(start);
+            case CoordinatorEffect.Queued queued -> queued(queued);
             case CoordinatorEffect.Refused refused -> refused(refused);
             case CoordinatorEffect.End end -> end(end);
             case CoordinatorEffect.CloseBulkLinks close ->
@@ -278,6 +280,15 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                         run -> run.listener().verification.ifPresent(check -> check.addSignature(verify.signature())));
             case CoordinatorEffect.FetchOrigin fetch -> fetches.get().onChosenAsSource(fetch);
             case CoordinatorEffect.SearchCache search -> fetches.get().lookUp(search.key(), search.isAuthorized());
+        }
+    }
+
+    private void queued(CoordinatorEffect.Queued effect) {
+        String note = "queued, because " + effect.reason();
+        Optional.ofNullable(sending.get(effect.header().id()))
+                .ifPresent(send -> send.transfer().addNotes(List.of(note)));
+        if (!(effect.header().kind() instanceof TransferKind.DryRun)) {
+            history.queued(effect.header(), note);
         }
     }
 
@@ -344,6 +355,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         Sending send = sending.get(effect.id());
         if (send != null && !running.containsKey(effect.id())) {
             sending.remove(effect.id());
+            history.ended(effect.id(), effect.reason());
             abandon(send, effect.reason());
         }
     }
@@ -423,9 +435,13 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         fetches.whenStarted(started -> started.close(localReason));
         localCloseReason = localReason;
         running.values().forEach(run -> run.actor().cancel(peerReason, keepPartial));
-        sending.values().stream()
-                .filter(send -> !send.transfer().isDone())
-                .forEach(send -> send.transfer().fail(localReason));
+        sending.forEach((id, send) -> {
+            if (!send.transfer().isDone() && running.containsKey(id)) {
+                send.transfer().fail(localReason);
+            } else if (!send.transfer().isDone()) {
+                abandon(send, localReason);
+            }
+        });
         notifyIfAllClosed();
     }
 

@@ -71,6 +71,10 @@ record TransferEntry(
         return withStage(State.COMPLETE, "", outcomeHere);
     }
 
+    TransferEntry queued(String detail) {
+        return withStage(State.SENDING, detail, Optional.empty());
+    }
+
     /** The entry after this node has failed to read or store the file. */
     TransferEntry failed(String reason) {
         return withStage(State.FAILED, reason, Optional.of(Outcome.FAILED));

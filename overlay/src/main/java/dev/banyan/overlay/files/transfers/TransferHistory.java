@@ -204,6 +204,13 @@ public final class TransferHistory {
         trimEnded();
     }
 
+    /** Lists a send that waits for its turn, with {@code detail} as the explanation. It does not count as stalled. */
+    synchronized void queued(TransferHeader header, String detail) {
+        entries.put(
+                header.id(), TransferEntry.begun(header, true, Optional.empty()).queued(detail));
+        trimEnded();
+    }
+
     /** Starts recording the traffic of a transfer that this node relays without being a recipient. */
     synchronized void relayStarted(TransferId id) {
         relayed.putIfAbsent(id, Optional.empty());

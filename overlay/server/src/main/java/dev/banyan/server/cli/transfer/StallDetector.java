@@ -60,7 +60,9 @@ final class StallDetector {
             return "the hook is still running on " + Format.count(report.hooks().running(), "member", "members");
         }
         if (report.unfinished().isEmpty()) {
-            return report.members() == 0 ? "no recipient is known yet" : "waiting for the recipients' results";
+            return report.members() == 0
+                    ? "the send is queued, or no recipient is known yet"
+                    : "waiting for the recipients' results";
         }
         int unlistedCount = report.members() - report.verified() - report.failed() - NAMES_MAX;
         return "waiting for "

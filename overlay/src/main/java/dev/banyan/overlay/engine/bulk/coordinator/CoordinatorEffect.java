@@ -28,6 +28,9 @@ public sealed interface CoordinatorEffect {
             TransferHeader header, Optional<NodeId> learntFrom, Optional<InlineContent> content, Optional<String> trace)
             implements HostEffect {}
 
+    /** Reports that a send of this node waits for its turn. {@link Start} follows, or {@link Refused} if it is cancelled or superseded. */
+    record Queued(TransferHeader header, String reason) implements HostEffect {}
+
     /** Reports that a peer's message or a local request was rejected, because it is invalid or exceeds a limit. */
     record Refused(TransferId id, String reason) implements HostEffect {}
 

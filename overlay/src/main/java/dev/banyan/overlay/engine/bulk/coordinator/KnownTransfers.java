@@ -196,18 +196,22 @@ final class KnownTransfers {
      * The reason to reject another transfer; empty if its quota has room. An urgent transfer (see {@link
      * TransferHeader#bandwidthWeight}) is accepted even if the quota is full, as long as urgent transfers use less than
      * a quarter of it. Other transfers therefore cannot lock them out.
+     *
+     * <p>The sends of other members may use twice the quota. Sources with queued sends take the same free places
+     * at the same moment; if they rejected each other's sends, these would fill the quota and never finish.
      */
     Optional<String> quotaRejection(TransferHeader header) {
         Quota quota = quotaOf(header);
+        int max = header.isOpen() || header.source().equals(neighbourhood.self) ? quota.max() : 2 * quota.max();
         int activeCount = count(quota);
         Predicate<TransferHeader> isUrgent =
                 other -> other.bandwidthWeight() > 1 && quotaOf(other).equals(quota);
-        return activeCount < quota.max()
+        return activeCount < max
                         || (isUrgent.test(header)
                                 && active.values().stream()
                                                 .filter(other -> isUrgent.test(other.header))
                                                 .count()
-                                        < quota.max() / 4)
+                                        < max / 4)
                 ? Optional.empty()
                 : Optional.of("this node already has " + activeCount + " concurrent transfers (" + quota.name() + ")");
     }
@@ -262,15 +266,8 @@ final class KnownTransfers {
      * Returns an ended transfer that has the same file name as {@code own}, a recipient in common with it, and a later
      * timestamp. Members compare a new transfer only with active transfers, so without this check they would let {@code
      * own} overwrite that later file.
-     *
-     * <p>The result is empty unless {@code own} is piped input. Piped input gets its timestamp when the send command
-     * starts, but is announced only after its first chunk has been read, and another send can run in between. Every
-     * other transfer gets its timestamp when it is announced, so no transfer that this node has seen is later.
      */
     Optional<TransferHeader> endedLaterThan(TransferHeader own) {
-        if (own.kind().announcesLength()) {
-            return Optional.empty();
-        }
         return ended.values().stream()
                 .flatMap(past -> past.file().stream())
                 .filter(other -> other.competesWith(own) && other.wasSentAfter(own))
@@ -279,8 +276,7 @@ final class KnownTransfers {
 
     /** Whether {@link #endedLaterThan} might overlook a transfer that was forgotten; false positives are possible. */
     boolean mayHaveForgottenLaterThan(TransferHeader own) {
-        return !own.kind().announcesLength()
-                && own.stamp().isKnown()
+        return own.stamp().isKnown()
                 && newestForgottenMillis.getOrDefault(bucketOf(own), 0L)
                         >= own.kind().sentMillis();
     }

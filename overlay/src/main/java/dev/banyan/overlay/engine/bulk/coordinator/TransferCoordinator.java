@@ -312,7 +312,7 @@ public final class TransferCoordinator {
 
     /**
      * Starts a transfer, whose source must be this node. The response is {@link CoordinatorEffect.Start} or {@link
-     * CoordinatorEffect.Refused}.
+     * CoordinatorEffect.Refused}, possibly after {@link CoordinatorEffect.Queued}.
      *
      * @param limitBitsPerSecond the initial limit on the rate at which each member sends the transfer; 0 for no limit
      * @param content the whole file, if it is small enough to be sent inside its announcement
@@ -466,7 +466,9 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> setRateLimit(long nowNanos, TransferId id, long bitsPerSecond) {
         TransferRecord transfer = transfers.get(id);
         if (transfer == null || !transfer.isSource) {
-            lifecycle.refuse(id, "only the source of a running transfer can limit it");
+            if (!lifecycle.limitQueued(id, bitsPerSecond)) {
+                lifecycle.refuse(id, "only the source of a running transfer can limit it");
+            }
         } else if (bitsPerSecond != transfer.limit.bitsPerSecond()) {
             lifecycle.applyRateLimit(transfer, transfer.limit.next(bitsPerSecond), null);
         }
@@ -490,6 +492,8 @@ public final class TransferCoordinator {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null && transfer.isSource) {
             lifecycle.end(new TransferMessage.Ended(id, reason, false), null);
+        } else if (lifecycle.removeQueued(id)) {
+            lifecycle.refuse(id, reason);
         } else if (transfer != null || transfers.endMessage(id) == null) {
             lifecycle.refuse(id, "only the source of a running transfer can cancel it");
         }
@@ -526,11 +530,13 @@ public final class TransferCoordinator {
         roster.tick(nowNanos);
         leases.update(nowNanos);
         slots.update(nowNanos);
-        for (TransferRecord transfer : transfers.due(nowNanos)) {
-            update(transfer);
-            transfer.dueNanos = nextWakeNanos(transfer);
-        }
-        lifecycle.freeQuota(nowNanos);
+        do {
+            for (TransferRecord transfer : transfers.due(nowNanos)) {
+                update(transfer);
+                transfer.dueNanos = nextWakeNanos(transfer);
+            }
+            lifecycle.freeQuota(nowNanos);
+        } while (lifecycle.startQueued(nowNanos));
         gracefulLeave.update(nowNanos);
         transfers.takeChangedResults(nowNanos).forEach(id -> effects.add(new CoordinatorEffect.ResultsChanged(id)));
         return effects.take();

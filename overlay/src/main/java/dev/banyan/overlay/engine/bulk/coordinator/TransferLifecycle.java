@@ -6,8 +6,10 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,12 @@ import org.jspecify.annotations.Nullable;
  * all members.
  */
 final class TransferLifecycle {
+    /** The maximum number of sends that wait for room in the quota. Each holds an open file. */
+    static final int QUEUED_SENDS_MAX = 256;
+
+    private record Send(TransferHeader header, long limitBitsPerSecond, Optional<InlineContent> content) {}
+
+    private final SequencedMap<TransferId, Send> queued = new LinkedHashMap<>();
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
     private final KnownTransfers transfers;
@@ -40,7 +48,7 @@ final class TransferLifecycle {
         this.inlineBudget = new InlineBudget(settings.inlineBytesPerSecond());
     }
 
-    /** Starts a transfer whose source is this node, or refuses it. */
+    /** Starts a transfer whose source is this node, queues it until its quota has room, or refuses it. */
     void send(TransferHeader header, long limitBitsPerSecond, Optional<InlineContent> content, long nowNanos) {
         if (!header.source().equals(neighbourhood.self)) {
             refuse(
@@ -56,33 +64,86 @@ final class TransferLifecycle {
             refuse(header.id(), "another member is already downloading it");
             return;
         }
+        Send send = new Send(header, limitBitsPerSecond, content);
+        // A small send may pass queued ones, but members would reject an earlier send of its name that follows it.
+        Optional<String> reasonToWait = reasonToWait(header)
+                .or(() -> queued.values().stream()
+                        .filter(earlier -> header.competesWith(earlier.header()))
+                        .findFirst()
+                        .map(earlier -> "an earlier send of this name is queued ("
+                                + earlier.header().id() + ")"));
+        if (reasonToWait.isEmpty()) {
+            start(send, !header.kind().announcesLength(), nowNanos);
+        } else if (header.isOpen()) {
+            refuse(header.id(), reasonToWait.get());
+        } else if (queued.size() >= QUEUED_SENDS_MAX) {
+            refuse(
+                    header.id(),
+                    reasonToWait.get() + ", and " + QUEUED_SENDS_MAX + " sends are queued; send it again later");
+        } else {
+            queued.put(header.id(), send);
+            effects.accept(new CoordinatorEffect.Queued(header, reasonToWait.get()));
+        }
+    }
+
+    /** Why the quota has no room for a transfer; empty if it has, or if the transfer takes the place of an active one. */
+    private Optional<String> reasonToWait(TransferHeader header) {
+        return transfers
+                .quotaRejection(header)
+                .filter(_ -> transfers.readOnlyView().stream()
+                        .noneMatch(other -> header.isOpen()
+                                ? header.supersedes(other.header)
+                                : other.isSource && header.obsoletes(other.header)));
+    }
+
+    /** Starts or refuses the oldest queued send if there is room for it, and returns whether there was. */
+    boolean startQueued(long nowNanos) {
+        if (queued.isEmpty()
+                || reasonToWait(queued.firstEntry().getValue().header()).isPresent()) {
+            return false;
+        }
+        start(queued.pollFirstEntry().getValue(), true, nowNanos);
+        return true;
+    }
+
+    /** Sets the rate limit with which a queued send will start. Returns false if the send is not queued. */
+    boolean limitQueued(TransferId id, long bitsPerSecond) {
+        return queued.computeIfPresent(id, (_, send) -> new Send(send.header(), bitsPerSecond, send.content())) != null;
+    }
+
+    /** Removes a send from the queue. Returns false if it is not queued. */
+    boolean removeQueued(TransferId id) {
+        return queued.remove(id) != null;
+    }
+
+    /**
+     * Announces a send, or refuses it if a later one has superseded it.
+     *
+     * @param hasWaited whether another send may have started and ended since this one got its timestamp, as can happen
+     *     to a queued send, and to piped input before its first chunk
+     */
+    private void start(Send send, boolean hasWaited, long nowNanos) {
+        TransferHeader header = send.header();
         Optional<TransferHeader> later = transfers.readOnlyView().stream()
                 .map(transfer -> transfer.header)
                 .filter(other -> other.obsoletes(header) || header.isOvertakenBy(other))
                 .findFirst()
-                .or(() -> transfers.endedLaterThan(header));
+                .or(() -> hasWaited ? transfers.endedLaterThan(header) : Optional.empty());
         if (later.isPresent()) {
             refuse(header.id(), supersededBy(later.get()));
             return;
         }
-        if (transfers.mayHaveForgottenLaterThan(header)) {
-            refuse(
-                    header.id(),
-                    "a later file of this name may have been sent while this node waited for the input; send it again");
+        if (hasWaited && transfers.mayHaveForgottenLaterThan(header)) {
+            refuse(header.id(), "a later file of this name may have been sent while this one waited; send it again");
             return;
         }
         boolean sparesEarlier = canSpareEarlier(header);
         endSuperseded(header, sparesEarlier);
         withdrawObsoletedBy(header, sparesEarlier, nowNanos);
-        Optional<String> quotaRejection = transfers.quotaRejection(header);
-        if (quotaRejection.isPresent()) {
-            refuse(header.id(), quotaRejection.get());
-        } else {
-            TransferLimit limit = TransferLimit.first(limitBitsPerSecond);
-            TransferRecord transfer =
-                    begin(header, Optional.empty(), limit, content, Optional.empty(), sparesEarlier, nowNanos);
-            memberTracker.expectRecentMembers(transfer, nowNanos);
-        }
+        TransferLimit limit = TransferLimit.first(send.limitBitsPerSecond());
+        TransferRecord transfer =
+                begin(header, Optional.empty(), limit, send.content(), Optional.empty(), sparesEarlier, nowNanos);
+        memberTracker.expectRecentMembers(transfer, nowNanos);
     }
 
     /**

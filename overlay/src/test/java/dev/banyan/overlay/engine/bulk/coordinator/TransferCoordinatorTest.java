@@ -189,9 +189,9 @@ class TransferCoordinatorTest extends OneDirectory {
     }
 
     @Test
-    void refusesMoreTransfersThanItsBound() {
+    void refusesMoreAnnouncementsThanTwiceItsBound() {
         neighbours();
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < 5; i++) {
             NodeId source = Fixtures.node("s" + i);
             from(PARENT, announce(Fixtures.header(source, 5), false));
         }

@@ -43,8 +43,8 @@ class TransferQuotaTest extends OneDirectory {
         int max = Fixtures.directorySettings().transfersMax();
         neighbours();
 
-        assertThat(admitted(number -> file(LARGE))).isEqualTo(max);
-        assertThat(admitted(number -> file(3_000_000))).isPositive().isEqualTo(max / 4);
+        assertThat(admitted(number -> file(LARGE))).isEqualTo(2 * max);
+        assertThat(admitted(number -> file(3_000_000))).isPositive().isEqualTo(2 * max / 4);
     }
 
     @Test
