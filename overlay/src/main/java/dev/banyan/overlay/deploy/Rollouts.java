@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs a {@link Driver} for each unfinished rollout that this node drives and, on a deployer, a {@link Standby} for every other
@@ -114,13 +115,19 @@ final class Rollouts {
     private void writeGeneration(DeploymentKey key, Generation generation) {
         context.records().write(context.group(), key, context.trusted(key).with(generation));
         Progress progress = generation.progress();
-        LOG.info(
-                "generation {} of {}: {}, wave {}, {} failed",
-                generation.intent().number(),
-                key,
-                progress.phase(),
-                progress.waves().count(),
-                progress.failures().size());
+        int failed = progress.failures().size();
+        boolean isRoutineStep =
+                progress.phase() == Progress.Phase.RUNNING && progress.turn().step() > 0 && failed == 0;
+        LOG.atLevel(isRoutineStep ? Level.DEBUG : Level.INFO)
+                .log(
+                        "generation {} of {}: {}{}",
+                        generation.intent().number(),
+                        key,
+                        progress.phase(),
+                        failed == 0
+                                ? ""
+                                : ", " + failed + " failed by wave "
+                                        + progress.waves().count());
     }
 
     private Optional<Generation> headIfStillDriven(DrivenRollout rollout) {

@@ -171,7 +171,7 @@ final class DeltaSource implements ChunkSource {
         searching = false;
         stage = Stage.OVER;
         if (!stopped) {
-            LOG.info(
+            LOG.debug(
                     "transfer {} reused {} of {} bytes from the previous version of {}",
                     header.id(),
                     foundBytes,

@@ -139,7 +139,7 @@ abstract class InPlaceSource implements ChunkSource {
     }
 
     final void logReuse(long candidateBytes) {
-        LOG.info(
+        LOG.debug(
                 "transfer {} reused {} of the {} bytes already on disk for {}",
                 recovery.header().id(),
                 recovery.foundBytes(),
