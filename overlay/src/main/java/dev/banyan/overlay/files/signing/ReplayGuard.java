@@ -13,9 +13,8 @@ import dev.banyan.overlay.net.security.Certificates;
 import dev.banyan.overlay.net.security.PeerTrust;
 import dev.banyan.overlay.net.security.SecretFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rejects replays of signed transfers by remembering the latest transfer of each source and name. An entry is needed only while its
- * signature would be accepted, which bounds the storage. Thread-safe; blocking.
+ * signature would be accepted. Beyond {@link #NAMES_MAX} names, old entries are merged into one for each source. Thread-safe; blocking.
  */
 final class ReplayGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayGuard.class);
@@ -48,8 +47,14 @@ final class ReplayGuard {
     private static final int SOURCES_MAX = 100_000;
     private static final Duration SWEEP_INTERVAL = Duration.ofDays(1);
 
-    /** The number of names that a node without a state directory remembers. */
-    private static final int NAMES_IN_MEMORY_MAX = 10_000;
+    /** The number of names that a node without a state directory remembers, and above which another merges old ones. */
+    static final int NAMES_MAX = 10_000;
+
+    /** The age from which the positions of a name may be merged. A transfer that takes longer may then be rejected. */
+    private static final Duration MERGE_AGE = Duration.ofDays(1);
+
+    /** The key of the merged positions: for each source, the latest of all names that no longer have a file. */
+    private static final String MERGED = "merged";
 
     /**
      * The position of one transfer in the order of its source's transfers of a name.
@@ -85,6 +90,14 @@ final class ReplayGuard {
             return new String(Checksum.append(fields.getBytes(StandardCharsets.UTF_8), ' '), StandardCharsets.UTF_8);
         }
 
+        /** Whether this position rejects all that the other rejects once both are merged, and for at least as long. */
+        boolean covers(Position other) {
+            return id.source().equalsIgnoreCase(other.id.source())
+                    && keyId.equals(other.keyId)
+                    && sentMillis >= other.sentMillis
+                    && !until.isBefore(other.until);
+        }
+
         Position finished() {
             return new Position(id, sentMillis, true, until, keyId, certified);
         }
@@ -116,7 +129,7 @@ final class ReplayGuard {
             Stream.generate(Object::new).limit(NAME_LOCKS).toList();
 
     /** Least recently written first; guarded by itself. */
-    private final Map<String, List<Position>> inMemory = new BoundedMap<>(NAMES_IN_MEMORY_MAX);
+    private final Map<String, List<Position>> inMemory = new BoundedMap<>(NAMES_MAX);
 
     private final AtomicReference<Instant> lastSweep;
 
@@ -136,16 +149,11 @@ final class ReplayGuard {
             Verified transfer, PeerTrust trust, boolean isHarmlessRepeat, AuthenticityCheck.CommitAction step)
             throws StoreException {
         TransferStatement signed = transfer.statement();
-        sweepIfDue();
+        sweepIfDue(trust);
         String key = Sha256.hex(
                 new FieldWriter().text(signed.group()).text(signed.name()).toBytes());
         synchronized (lockOf(key)) {
-            List<Position> positions = new ArrayList<>(read(key));
-            // Drop expired and revoked positions. A stolen key may have signed a position so far ahead that it would
-            // block all later transfers of the source.
-            positions.removeIf(one -> one.until().isBefore(clock.instant())
-                    || trust.revocationsOf(one.id().source()).stream()
-                            .anyMatch(revocation -> revocation.covers(one.keyId(), one.certified())));
+            List<Position> positions = readValid(key, trust);
             Optional<Position> known = positions.stream()
                     .filter(one ->
                             one.id().source().equalsIgnoreCase(signed.id().source()))
@@ -172,6 +180,12 @@ final class ReplayGuard {
                             + signed.name() + " in transfer " + last.id() + "; send it again if this is intended");
                 }
                 positions.remove(last);
+            } else if (readValid(MERGED, trust).stream()
+                    .anyMatch(one ->
+                            one.id().source().equalsIgnoreCase(signed.id().source())
+                                    && one.sentMillis() >= signed.sentMillis())) {
+                throw StoreException.nameRefused("rejected as a possible replay: transfer " + signed.id()
+                        + " started over a day ago; send it again if this is intended");
             }
             positions.add(next);
             write(key, positions, true);
@@ -179,6 +193,18 @@ final class ReplayGuard {
             positions.set(positions.size() - 1, next.finished());
             write(key, positions, false);
         }
+    }
+
+    /**
+     * Omits expired and revoked positions. A stolen key may have signed a position so far ahead that it would block all
+     * later transfers of the source.
+     */
+    private List<Position> readValid(String key, PeerTrust trust) throws StoreException {
+        List<Position> positions = new ArrayList<>(read(key));
+        positions.removeIf(one -> one.until().isBefore(clock.instant())
+                || trust.revocationsOf(one.id().source()).stream()
+                        .anyMatch(revocation -> revocation.covers(one.keyId(), one.certified())));
+        return positions;
     }
 
     private Object lockOf(String key) {
@@ -248,7 +274,7 @@ final class ReplayGuard {
         }
     }
 
-    private void sweepIfDue() {
+    private void sweepIfDue(PeerTrust trust) {
         Instant now = clock.instant();
         Instant last = lastSweep.get();
         if (directory.filter(Files::isDirectory).isEmpty()
@@ -257,20 +283,36 @@ final class ReplayGuard {
             return;
         }
         Callbacks.POOL.execute(() -> {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(
-                    directory.get(), file -> !file.toString().endsWith(AtomicFile.TEMPORARY_SUFFIX))) {
-                for (Path file : files) {
-                    String key = String.valueOf(file.getFileName());
+            try (Stream<Path> files = Files.list(directory.get())) {
+                List<String> keys = files.map(file -> String.valueOf(file.getFileName()))
+                        .filter(key -> !key.equals(MERGED) && !key.endsWith(AtomicFile.TEMPORARY_SUFFIX))
+                        .toList();
+                long mergeBeforeMillis =
+                        keys.size() > NAMES_MAX ? now.minus(MERGE_AGE).toEpochMilli() : 0;
+                for (String key : keys) {
                     synchronized (lockOf(key)) {
-                        if (read(key).stream()
-                                .allMatch(position -> position.until().isBefore(now))) {
-                            Files.delete(file);
+                        List<Position> positions = readValid(key, trust);
+                        if (positions.stream().allMatch(position -> position.sentMillis() < mergeBeforeMillis)) {
+                            merge(positions, trust);
+                            Files.delete(directory.get().resolve(key));
                         }
                     }
                 }
-            } catch (IOException | DirectoryIteratorException e) {
-                LOG.warn("cannot delete expired entries in {}: {}", directory.get(), e.toString());
+            } catch (IOException | UncheckedIOException e) {
+                LOG.warn("cannot delete old entries in {}: {}", directory.get(), e.toString());
             }
         });
+    }
+
+    /** Adds positions durably to the merged ones, unless these cover them. */
+    private synchronized void merge(List<Position> positions, PeerTrust trust) throws StoreException {
+        for (Position position : positions) {
+            List<Position> merged = readValid(MERGED, trust);
+            if (merged.stream().noneMatch(other -> other.covers(position))) {
+                merged.removeIf(position::covers);
+                merged.add(position);
+                write(MERGED, merged, true);
+            }
+        }
     }
 }

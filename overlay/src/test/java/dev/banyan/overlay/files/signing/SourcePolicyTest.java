@@ -3,6 +3,7 @@ package dev.banyan.overlay.files.signing;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FileDamage;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
@@ -112,6 +113,34 @@ class SourcePolicyTest {
         receive(build, 5, 3);
 
         assertThatThrownBy(() -> receive(build, 5, 2)).hasMessageContaining("rejected as a replay");
+    }
+
+    private static TransferHeader sentAt(String name, long number, Instant time) {
+        return header(5, number, RecipientSet.ALL).withNameAndKind(name, new TransferKind.File(time.toEpochMilli()));
+    }
+
+    @Test
+    @Tag("long")
+    void oldNamesBeyondTheLimitLoseTheirFilesAndStillRejectAReplay() throws Exception {
+        NodeTls build = authority.tls("build", "jdk");
+        TransferHeader old = sentAt("old", 1, now.minus(Duration.ofDays(2)));
+        receive(build, old, old);
+        Path signed = directory.resolve("signed");
+        Path file = FileDamage.onlyFile(signed);
+        for (int name = 0; name < ReplayGuard.NAMES_MAX; name++) {
+            Files.createLink(signed.resolve(Integer.toString(name)), file);
+        }
+
+        TransferHeader recent = sentAt("recent", 3, now);
+        receive(build, recent, recent);
+
+        await().untilAsserted(
+                        () -> assertThat(signed.toFile().list()).hasSize(2).contains("merged"));
+        assertThatThrownBy(() -> receive(build, old, old)).hasMessageContaining("rejected as a possible replay");
+        assertThatThrownBy(() -> receive(build, recent, recent)).hasMessageContaining("rejected as a replay");
+        TransferHeader slow = sentAt("old", 2, now.minus(Duration.ofHours(23)));
+        receive(build, slow, slow);
+        assertThat(commits).isEqualTo(3);
     }
 
     @Test
