@@ -69,7 +69,7 @@ public record OverlaySettings(Config config, Optional<Supplier<List<String>>> di
 
     /**
      * Returns a copy that also takes seeds from the application, for example from its service registry. The node calls
-     * the supplier on a thread of its own, one call at a time: up to once a second while it looks for other nodes, and
+     * the supplier on a thread of its own, one call at a time unless a call takes over 30 s: up to once a second while it looks for other nodes, and
      * less often afterwards. A core node founds no cluster until a call has succeeded. An empty list means that no other
      * instance is running.
      *

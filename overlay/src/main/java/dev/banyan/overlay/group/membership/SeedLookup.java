@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node's {@link SeedList} current: asks the application for its seeds, and resolves their names. Both may block,
- * so each lookup has a thread of its own, and only one runs at a time. Thread-safe.
+ * so each lookup has a thread of its own. Only one runs at a time, unless it hangs. Thread-safe.
  */
 public final class SeedLookup {
     /**
@@ -46,7 +47,13 @@ public final class SeedLookup {
     public static final Duration SEARCH_INTERVAL = Duration.ofSeconds(1);
 
     /** The limit on the supplied seeds, and on the addresses of a name. The lowest are kept, so that all nodes agree. */
-    private static final int ADDRESSES_MAX = 64;
+    private static final int ADDRESSES_MAX = 1024;
+
+    /** A lookup that has taken this long is interrupted, and no longer keeps the next one from starting. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** The limit on threads, which lookups that ignore the interrupt keep occupied. */
+    private static final int THREADS_MAX = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(SeedLookup.class);
 
@@ -55,9 +62,9 @@ public final class SeedLookup {
     private final @Nullable ClassLoader applicationLoader =
             Thread.currentThread().getContextClassLoader();
 
-    // Only the running lookup uses these two.
     private final WarningBackoff warnings = new WarningBackoff();
-    private Optional<List<String>> supplied = Optional.empty();
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile Optional<List<String>> supplied = Optional.empty();
 
     private volatile SeedList current;
     private CompletableFuture<Void> latest = CompletableFuture.completedFuture(null);
@@ -82,13 +89,29 @@ public final class SeedLookup {
      *
      * @return the same future until another lookup starts; completes once {@link #current} has its result
      */
-    public synchronized CompletableFuture<Void> refresh(Duration interval) {
-        long nowNanos = System.nanoTime();
-        if (canChange && latest.isDone() && (startedNanos == null || nowNanos - startedNanos >= interval.toNanos())) {
+    public CompletableFuture<Void> refresh(Duration interval) {
+        return refresh(interval, System.nanoTime());
+    }
+
+    synchronized CompletableFuture<Void> refresh(Duration interval, long nowNanos) {
+        threads.removeIf(thread -> !thread.isAlive());
+        Duration due = latest.isDone() ? interval : TIMEOUT;
+        if (canChange && (startedNanos == null || nowNanos - startedNanos >= due.toNanos())) {
+            if (!latest.isDone()) {
+                warn(
+                        "a lookup of its seeds has not returned for " + TIMEOUT.toSeconds()
+                                + " s; give the supplier a timeout",
+                        null);
+                threads.forEach(Thread::interrupt);
+                if (threads.size() >= THREADS_MAX) {
+                    return latest;
+                }
+            }
             startedNanos = nowNanos;
             latest = CompletableFuture.runAsync(this::lookUp, task -> {
                 Thread thread = LibraryThreads.daemon("banyan-" + sources.node() + "-seeds", task);
                 thread.setContextClassLoader(applicationLoader);
+                threads.add(thread);
                 thread.start();
             });
         }
@@ -109,19 +132,35 @@ public final class SeedLookup {
     /** Tested at every lookup, because the addresses of a name can change. */
     private boolean isAllowed(String seed) {
         Optional<String> refusal = sources.refusal().apply(seed);
-        if (refusal.isPresent() && warnings.shouldLog(System.nanoTime())) {
-            LOG.warn("node {}: seeds {}", sources.node(), refusal.get());
-        }
+        refusal.ifPresent(reason -> warn("seeds " + reason, null));
         return refusal.isEmpty();
     }
 
     private void ask(Supplier<List<String>> discovery) {
         try {
-            supplied = Optional.of(lowest(discovery.get().stream().map(DataAddress::normalized)));
-        } catch (Exception | LinkageError e) {
-            if (warnings.shouldLog(System.nanoTime())) {
-                LOG.warn("node {}: its discovery has failed; keeping the previous seeds", sources.node(), e);
+            List<String> listed = discovery.get();
+            List<String> valid = lowest(listed.stream().flatMap(this::parseOrWarn));
+            // A list of only invalid seeds does not show that no other instance is running.
+            if (!valid.isEmpty() || listed.isEmpty()) {
+                supplied = Optional.of(valid);
             }
+        } catch (Exception | LinkageError e) {
+            warn("its discovery has failed; keeping the previous seeds", e);
+        }
+    }
+
+    private Stream<String> parseOrWarn(String seed) {
+        try {
+            return Stream.of(DataAddress.normalized(seed));
+        } catch (IllegalArgumentException e) {
+            warn("ignoring the supplied seed '" + seed + "': " + e.getMessage(), null);
+            return Stream.empty();
+        }
+    }
+
+    private synchronized void warn(String problem, @Nullable Throwable cause) {
+        if (warnings.shouldLog(System.nanoTime())) {
+            LOG.warn("node {}: {}", sources.node(), problem, cause);
         }
     }
 

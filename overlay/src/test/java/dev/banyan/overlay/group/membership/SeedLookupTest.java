@@ -36,14 +36,14 @@ class SeedLookupTest {
     }
 
     @Test
-    void anInvalidListLeavesThePreviousOne() {
+    void invalidSeedsAreIgnored() {
         AtomicReference<List<String>> registry = new AtomicReference<>(List.of("no port"));
         SeedLookup lookup = lookup(registry::get);
         assertThat(lookUpAgain(lookup).awaitsDiscovery()).isTrue();
 
-        registry.set(List.of("127.0.0.2:1"));
+        registry.set(List.of("127.0.0.2:1", "127.0.0.3:null"));
         SeedList valid = lookUpAgain(lookup);
-        registry.set(List.of("127.0.0.3:1", "no port"));
+        registry.set(List.of("no port"));
 
         assertThat(valid).isEqualTo(SeedList.of(List.of("127.0.0.9:1", "127.0.0.2:1"), false));
         assertThat(lookUpAgain(lookup)).isEqualTo(valid);
@@ -62,12 +62,26 @@ class SeedLookupTest {
     }
 
     @Test
+    void aSupplierThatHangsIsCalledAgainAfterTheTimeout() {
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<List<String>> hung = new CompletableFuture<>();
+        SeedLookup lookup = lookup(() -> entered.complete(null) ? hung.join() : List.of("127.0.0.2:1"));
+        entered.join();
+
+        lookup.refresh(Duration.ZERO, System.nanoTime() + Duration.ofSeconds(30).toNanos())
+                .join();
+
+        assertThat(lookup.current().listed()).contains("127.0.0.2:1");
+        hung.complete(List.of());
+    }
+
+    @Test
     void keepsTheLowestOfTooManySeeds() {
-        List<String> many = IntStream.range(0, 1000)
-                .mapToObj(i -> "127.0.0.2:" + (1999 - i))
+        List<String> many = IntStream.range(0, 2000)
+                .mapToObj(i -> "127.0.0.2:" + (2999 - i))
                 .toList();
 
-        assertThat(lookUpAgain(lookup(() -> many)).listed()).hasSize(1 + 64).contains("127.0.0.2:1000");
+        assertThat(lookUpAgain(lookup(() -> many)).listed()).hasSize(1 + 1024).contains("127.0.0.2:1000");
     }
 
     @Test
