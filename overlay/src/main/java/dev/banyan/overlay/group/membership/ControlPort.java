@@ -41,10 +41,12 @@ final class ControlPort {
     static PortState checkPort(String address) {
         try (Socket socket = connect(address)) {
             return staysOpen(socket) ? PortState.OPEN : PortState.UNCERTAIN;
+        } catch (ConnectException e) {
+            return PortState.REFUSED;
         } catch (IOException | IllegalArgumentException e) {
             String host = address.substring(0, address.lastIndexOf(':'));
             boolean isIpLiteral = NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
-            return isIpLiteral || e instanceof ConnectException ? PortState.CLOSED : PortState.UNCERTAIN;
+            return isIpLiteral ? PortState.CLOSED : PortState.UNCERTAIN;
         }
     }
 

@@ -28,7 +28,7 @@ class ControlPortTest {
     @Test
     void tellsASilentListenerFromAClosedPort() throws IOException {
         int port = FreePorts.next();
-        assertThat(ControlPort.checkPort("localhost:" + port)).isEqualTo(PortState.CLOSED);
+        assertThat(ControlPort.checkPort("localhost:" + port)).isEqualTo(PortState.REFUSED);
         try (ServerSocket listener = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertThat(ControlPort.checkPort("localhost:" + listener.getLocalPort()))
                     .isEqualTo(PortState.OPEN);

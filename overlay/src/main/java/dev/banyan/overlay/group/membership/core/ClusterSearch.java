@@ -230,6 +230,16 @@ final class ClusterSearch {
         }
     }
 
+    /** On a member, looks for running nodes among seeds outside its cluster. Call periodically. */
+    void scanSeeds(long nowNanos, List<String> seeds) {
+        probes.scanPorts(nowNanos, seeds);
+    }
+
+    /** Like {@link #portChecked}, on a member. */
+    void seedChecked(long nowNanos, String address, boolean isOpenSeed) {
+        probes.portChecked(nowNanos, address, isOpenSeed);
+    }
+
     /** Records the first candidate to be cut off by a quarantine; see {@link MembershipCore#quarantined}. */
     void quarantined(long nowNanos, String address) {
         if (quarantinedAddress == null && candidateSet.contains(address)) {

@@ -83,6 +83,22 @@ final class Downing {
         return isRemovalBlocked && doubtful.isEmpty() && snapshot.leads() ? downOneEnd(brokenPaths) : Verdict.NOTHING;
     }
 
+    /** The unreachable members that keep a downed or leaving one in the cluster; none unless this node leads. */
+    static List<String> blockingRemoval(ReachabilitySnapshot snapshot) {
+        return snapshot.leads() && isRemovalPending(snapshot)
+                ? snapshot.unreachable().stream()
+                        .map(Observation::subject)
+                        .filter(member -> isUndownedMember(snapshot, member) && !member.equals(snapshot.self()))
+                        .distinct()
+                        .toList()
+                : List.of();
+    }
+
+    private static boolean isRemovalPending(ReachabilitySnapshot snapshot) {
+        return snapshot.members().values().stream()
+                .anyMatch(status -> status == DowningStatus.LEAVING || status == DowningStatus.DOWN);
+    }
+
     private static boolean isUndownedMember(ReachabilitySnapshot snapshot, String address) {
         DowningStatus status = snapshot.members().get(address);
         return status != null && status != DowningStatus.DOWN;
@@ -99,9 +115,7 @@ final class Downing {
         seenGossipAt.remove(snapshot.self());
         anyUnreachableSince = Math.min(anyUnreachableSince, nowNanos);
 
-        boolean isRemovalPending = snapshot.members().values().stream()
-                .anyMatch(status -> status == DowningStatus.LEAVING || status == DowningStatus.DOWN);
-        removalPendingSince = isRemovalPending ? Math.min(removalPendingSince, nowNanos) : Long.MAX_VALUE;
+        removalPendingSince = isRemovalPending(snapshot) ? Math.min(removalPendingSince, nowNanos) : Long.MAX_VALUE;
     }
 
     /** A sign of life: marking a member unreachable changes the gossip, and only live members see the new version. */

@@ -63,6 +63,9 @@ public final class MembershipCore {
     private final TreeSet<String> othersGroups = new TreeSet<>();
 
     private final Effects<MembershipEffect> effects = new Effects<>();
+    /** See {@link Downing#blockingRemoval}. */
+    private List<String> blockingRemoval = List.of();
+
     private List<String> savedAddresses = List.of();
     private List<ClusterPeer> peers = List.of();
     private Set<String> peerAddresses = new TreeSet<>();
@@ -125,7 +128,7 @@ public final class MembershipCore {
         rebuilding = false;
         downedSelf = false;
         moveReason = null;
-        downing.allReachable();
+        allReachable();
         setPeers(List.of());
         downedPeers.clear();
         groupQueryRounds = 0;
@@ -217,6 +220,7 @@ public final class MembershipCore {
 
     public void allReachable() {
         downing.allReachable();
+        blockingRemoval = List.of();
     }
 
     /** Some member is unreachable. Must be called at least once a second while that lasts. */
@@ -225,6 +229,11 @@ public final class MembershipCore {
             Downing.Verdict verdict = downing.decide(nowNanos - discountedNanos, reachability);
             if (!verdict.down().isEmpty()) {
                 effects.add(new MembershipEffect.Down(List.copyOf(verdict.down())));
+            }
+            blockingRemoval = Downing.blockingRemoval(reachability);
+            if (verdict.down().isEmpty() && !verdict.downSelf() && !blockingRemoval.isEmpty()) {
+                effects.add(new MembershipEffect.CheckPorts(
+                        blockingRemoval.stream().limit(PROBED_AT_ONCE).toList()));
             }
             if (verdict.downSelf()) {
                 search.markCutOff();
@@ -324,6 +333,17 @@ public final class MembershipCore {
     public List<MembershipEffect> portChecked(long nowNanos, String address, PortState state) {
         if (isSearching()) {
             search.portChecked(nowNanos, address, state);
+            return effects.take();
+        }
+        search.seedChecked(
+                nowNanos,
+                address,
+                state == PortState.OPEN
+                        && !downedPeers.contains(address)
+                        && seedsOutsideCluster().contains(address));
+        if (state == PortState.REFUSED && isStayingMember() && blockingRemoval.contains(address)) {
+            // Its process has ended. Until it is downed, a node that has restarted at its former address cannot join.
+            effects.add(new MembershipEffect.Down(List.of(address)));
         } else if (state != PortState.OPEN || !downedPeers.contains(address)) {
             portOpenSinceNanos.remove(address);
         } else if (isStayingMember()) {
@@ -447,10 +467,15 @@ public final class MembershipCore {
     }
 
     private void probeOtherPartitions(long nowNanos) {
+        List<String> seeds = seedsOutsideCluster();
+        if (seeds.size() > PROBED_AT_ONCE && hasHighestAddress()) {
+            // A registry may list many dead nodes, among which the probes alone would take minutes to find a live one.
+            search.scanSeeds(nowNanos, seeds);
+        }
         if (nowNanos - probedNanos < settings.probeInterval().toNanos()) {
-            if (isRecentFounder(nowNanos) && !seedsOutsideCluster().isEmpty()) {
+            if (isRecentFounder(nowNanos) && !seeds.isEmpty()) {
                 effects.add(new MembershipEffect.Probe(
-                        seedsOutsideCluster().stream().limit(PROBED_AT_ONCE).toList()));
+                        seeds.stream().limit(PROBED_AT_ONCE).toList()));
             }
             return;
         }
@@ -459,7 +484,6 @@ public final class MembershipCore {
                 .filter(address -> !peerAddresses.contains(address))
                 .toList();
         Set<String> probed = new LinkedHashSet<>();
-        List<String> seeds = seedsOutsideCluster();
         if (!seeds.isEmpty() && outsideAddresses.size() > 2 * PROBED_AT_ONCE) {
             // A seed that has lost its state founds a cluster of its own, so probe one seed in every round, however
             // many addresses there are.

@@ -4,7 +4,9 @@ package dev.banyan.overlay.group.membership.core;
 public enum PortState {
     /** Something listens there. */
     OPEN,
-    /** The connection was refused, or the host is given as an IP address and is unreachable. */
+    /** The host has refused the connection, so no process listens there. */
+    REFUSED,
+    /** The host is given as an IP address, and is unreachable. */
     CLOSED,
     /** Inconclusive: a host name is unknown or unreachable (DNS may be stale), or a proxy closed the connection. */
     UNCERTAIN

@@ -73,7 +73,7 @@ final class ProbeSchedule {
     void probe(long nowNanos, List<String> addresses) {
         int alwaysProbedCount = Math.min(PROBED_AT_ONCE, addresses.size());
         Set<String> probed = new LinkedHashSet<>(addresses.subList(0, alwaysProbedCount));
-        openAddresses.values().removeIf(answeredNanos -> nowNanos - answeredNanos > pauses.maxNanos());
+        forgetSilent(nowNanos);
         for (String address :
                 openAddresses.keySet().stream().limit(PROBED_AT_ONCE).toList()) {
             openAddresses.put(address, openAddresses.remove(address));
@@ -83,7 +83,13 @@ final class ProbeSchedule {
         scanPorts(nowNanos, addresses.subList(alwaysProbedCount, addresses.size()));
     }
 
-    private void scanPorts(long nowNanos, List<String> addresses) {
+    private void forgetSilent(long nowNanos) {
+        openAddresses.values().removeIf(answeredNanos -> nowNanos - answeredNanos > pauses.maxNanos());
+    }
+
+    /** Emits only the connection attempts that are due. {@link #portChecked} probes each open port once. */
+    void scanPorts(long nowNanos, List<String> addresses) {
+        forgetSilent(nowNanos);
         List<String> due = new ArrayList<>();
         nextCheckNanos = Math.max(nextCheckNanos, nowNanos - (CHECKS_PER_SECOND - 1) * CHECK_INTERVAL_NANOS);
         while (!addresses.isEmpty() && nextCheckNanos <= nowNanos && checksInFlight.size() < CHECKS_PER_SECOND) {

@@ -132,6 +132,16 @@ class DiscoverySimulationTest {
     }
 
     @Test
+    void twoInstancesMeetAmongManyDeadSeeds() {
+        forEachSeed(RUNS, (instances, addresses) -> {
+            List<String> registry = addresses.subList(0, 60).stream().sorted().toList();
+            registry.subList(58, 60).forEach(self -> instances.start(self, 5000, list(registry)));
+
+            assertThat(instances.runUntilOneClusterOf(2)).isLessThan(Duration.ofSeconds(45));
+        });
+    }
+
+    @Test
     void instancesThatRegisterOnlyAfterTheyHaveStartedMerge() {
         forEachSeed(RUNS, (instances, addresses) -> {
             List<String> registry = new ArrayList<>();

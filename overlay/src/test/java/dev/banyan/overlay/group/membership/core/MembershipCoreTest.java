@@ -3,6 +3,7 @@ package dev.banyan.overlay.group.membership.core;
 import static dev.banyan.overlay.group.membership.core.TestMembership.starting;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.group.membership.core.ReachabilitySnapshot.DowningStatus;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -348,6 +349,25 @@ class MembershipCoreTest {
         ReachabilitySnapshot picture = without("host1:1", "host2:1");
         assertThat(core.someUnreachable(0, picture)).isEmpty();
         assertThat(core.someUnreachable(TimeUnit.SECONDS.toNanos(60), picture))
+                .containsExactly(new MembershipEffect.Down(List.of("host1:1")));
+    }
+
+    @Test
+    void aCrashedMemberThatKeepsARestartedOneOutIsDownedAtOnce() {
+        core.started(0);
+        changed(node("a", 1), node("b", 2));
+        ReachabilitySnapshot crashed = without("host1:1", "host2:1");
+        Map<String, DowningStatus> members = new TreeMap<>(crashed.members());
+        members.put("host2:1", DowningStatus.DOWN);
+        assertThat(core.someUnreachable(0, crashed)).isEmpty();
+        assertThat(core.portChecked(0, "host1:1", PortState.REFUSED)).isEmpty();
+
+        assertThat(core.someUnreachable(
+                        0, new ReachabilitySnapshot(crashed.self(), true, members, crashed.unreachable(), Set.of())))
+                .containsExactly(new MembershipEffect.CheckPorts(List.of("host1:1")));
+
+        assertThat(core.portChecked(0, "host1:1", PortState.CLOSED)).isEmpty();
+        assertThat(core.portChecked(0, "host1:1", PortState.REFUSED))
                 .containsExactly(new MembershipEffect.Down(List.of("host1:1")));
     }
 
