@@ -23,6 +23,7 @@ import java.util.function.LongSupplier;
  * @param publisherNumbers the counter that numbers the node's publishers
  * @param giveUp stops the node, for the given reason; must not block
  * @param seeded tells whether this node currently has a seed other than itself
+ * @param soleCoreNode tells whether this node is the only member of its cluster
  * @param starved tells whether this node is persistently short of CPU time; on a core node, also true if a tree
  *     neighbour is
  */
@@ -38,6 +39,7 @@ public record GroupHost(
         Consumer<String> giveUp,
 
         BooleanSupplier seeded,
+        BooleanSupplier soleCoreNode,
         LongSupplier nanoClock,
         BooleanSupplier starved,
         MessageSignatures signatures) {

@@ -509,7 +509,7 @@ final class LivePublisher<T> {
      */
     private void acknowledge(Runnable acknowledgement) {
         GroupContact contact = wiring.resolver().contact();
-        if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || hasReceivingSubscriber()) {
+        if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || hasSubscriber(contact)) {
             withheldAck = null;
             acknowledgement.run();
             cancelTimerIfFinished();
@@ -527,10 +527,11 @@ final class LivePublisher<T> {
         }
     }
 
-    private boolean hasReceivingSubscriber() {
+    /** A subscription that omits this node's messages counts only if no other instance is running, so that the first can work. */
+    private boolean hasSubscriber(GroupContact contact) {
         // The flag stays set, because the count still includes this node for a while after its subscription has ended.
         isSkippedLocally |= wiring.survey().subscribesOnlyToOthers(wiring.topic());
-        return subscriberWaiters.memberCount() > (isSkippedLocally ? 1 : 0);
+        return subscriberWaiters.memberCount() > (isSkippedLocally && contact != GroupContact.ALONE ? 1 : 0);
     }
 
     private void retryWithheld() {

@@ -10,10 +10,12 @@ import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.BlockingPublisher;
+import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
@@ -211,6 +213,22 @@ class TopicApplicationNodesTest {
             Topic<String> news = sole.join("g", SOON).topic("news", TopicCodec.text());
 
             assertThatCode(() -> news.publish("x")).doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void theFirstInstanceOfACachePublishesWhileTheOthersAreDown() {
+        int port = FreePorts.next();
+        OverlaySettings settings = Nodes.settings("first")
+                .withControlPort(port)
+                .withSeeds(List.of("127.0.0.1:" + port, "127.0.0.1:" + FreePorts.next()));
+        try (Overlay first = Overlay.start(settings)) {
+            Topic<String> evictions = first.join("g", SOON).topic("evictions", TopicCodec.text());
+            evictions
+                    .onMessage(ListenOptions.latest().withoutOwnMessages(), _ -> {})
+                    .waitUntilReady(SOON);
+
+            assertThatCode(() -> evictions.publish("x")).doesNotThrowAnyException();
         }
     }
 }

@@ -314,4 +314,10 @@ public final class ClusterService {
                 ? CompletableFuture.completedFuture(Done.getInstance())
                 : current.leave(() -> joinRequested.getNow(true));
     }
+
+    /** Whether this node is in a cluster that has no other member. Any thread. */
+    public boolean isSoleMember() {
+        MembershipView latest = view;
+        return latest.member() && latest.peers().isEmpty();
+    }
 }

@@ -10,7 +10,6 @@ import dev.banyan.overlay.topic.GroupContact;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,7 +21,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
     private final LongSupplier nanoClock;
 
     private volatile long rootSinceNanos;
-    private final BooleanSupplier seeded;
+    private final GroupHost firstHost;
     private volatile boolean hasMetMember;
     /**
      * The discovery of topic stores at the current parent. Joining waits for it, so that the first subscription knows
@@ -42,7 +41,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
         this.features = features;
         this.nanoClock = host.nanoClock();
         this.rootSinceNanos = nanoClock.getAsLong();
-        this.seeded = host.seeded();
+        this.firstHost = host;
     }
 
     void onEvent(OverlayEvent event) {
@@ -71,14 +70,17 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     /** Whether this node has seeds, but has not had a parent or a child yet. */
     boolean awaitsContact() {
-        return !hasMetMember && seeded.getAsBoolean();
+        return !hasMetMember && firstHost.seeded().getAsBoolean();
     }
 
     GroupContact contact() {
         if (!awaitsContact() && firstDiscovery.isDone()) {
             return GroupContact.ESTABLISHED;
         }
-        return features.sessions.hasLeft() ? GroupContact.MISSED : GroupContact.AWAITED;
+        if (features.sessions.hasLeft()) {
+            return GroupContact.MISSED;
+        }
+        return firstHost.soleCoreNode().getAsBoolean() ? GroupContact.ALONE : GroupContact.AWAITED;
     }
 
     TopicStats plusEarlierStats(TopicStats current) {

@@ -40,6 +40,7 @@ public final class FakeGroup implements GroupContext {
             new AtomicInteger(),
             reason -> {},
             () -> false,
+            () -> false,
             System::nanoTime,
             () -> false,
             MessageSignatures.none());
