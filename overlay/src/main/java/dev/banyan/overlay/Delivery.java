@@ -63,7 +63,7 @@ public sealed interface Delivery<T> {
              * this reason.
              */
             RELEASED,
-            /** The buffer for partly received messages was full. It holds 64 MiB, or the maximum message size if that is larger. */
+            /** The message, or all partly received messages together, would take more than a quarter of the heap. */
             NO_ROOM,
             /**
              * The value could not be decoded. A Pekko stream fails instead of getting this gap, unless it has a

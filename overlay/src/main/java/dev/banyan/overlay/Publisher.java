@@ -40,7 +40,7 @@ public interface Publisher<T> extends AutoCloseable {
      *
      * @return a stage that completes when the message is acknowledged according to {@link PublisherOptions#ack}. It
      *     fails immediately with an {@link OverlayException}, and nothing is published, if the value cannot be encoded
-     *     or is longer than a quarter of {@code banyan.live.window}, the buffer is full, too many acknowledgements are
+     *     or is longer than {@code banyan.topic.message-limit}, the buffer is full, too many acknowledgements are
      *     pending, or the publisher is closed. It fails later if the acknowledgement times out or the publisher fails;
      *     subscribers may then still receive the message
      */

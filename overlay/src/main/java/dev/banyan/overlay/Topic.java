@@ -33,7 +33,8 @@ public interface Topic<T> {
      * Publishes a value with headers to the current subscribers, and blocks while they lag behind.
      *
      * <p>All calls for a topic on this node share one publisher, so the messages of one thread keep their order. The
-     * publisher is closed after a minute without a call. Its first message, and each message of a durable topic, also waits
+     * publisher is closed after a minute without a call, or earlier if the node publishes on hundreds of topics.
+     * Its first message, and each message of a durable topic, also waits
      * for its {@linkplain AckRequirement#defaults acknowledgement}. Each wait lasts at most {@code banyan.topic.receipt-timeout}.
      *
      * @throws OverlayException like {@link BlockingPublisher#publishAndWait(Object, Headers)}

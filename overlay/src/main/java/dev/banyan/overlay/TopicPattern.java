@@ -18,7 +18,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * topics. All matching topics share one buffer and one {@link SlowPolicy}.
  *
  * <p>The subscription fails if a member between this node and the root of the group's tree runs a Banyan version
- * without wildcard subscriptions, or has no room for the pattern within {@code banyan.live.topic-limit}.
+ * without wildcard subscriptions, or has no room for the pattern within its limits on topics.
  *
  * @param <T> the type of the message values
  */

@@ -325,8 +325,7 @@ public final class SimLive {
                     receipts.checkReceipt(receipt);
                 }
                 case LiveEffect.Drop drop -> dataByHandle.remove(drop.handle());
-                case LiveEffect.RestartLog restart ->
-                    logs.begin(restart.stream(), restart.at().offset());
+                case LiveEffect.RestartLog restart -> logs.begin(restart.stream(), restart.offset());
                 case LiveEffect.DiscardLog discard -> logs.discard(discard.stream());
                 case LiveEffect.PublisherFailed failed ->
                     publisher(failed.stream()).ifPresent(publisher -> publisher.recordFailure(failed.reason()));

@@ -22,10 +22,24 @@ final class DirectMemory {
     private static final String CHUNK_CACHE_KEY = "banyan.bulk.hot-bytes";
     private static final int CHUNK_CACHE_DIVISOR = 8;
 
+    /** The topics and subscriptions of a group get at most a third of the heap. */
+    private static final int TOPICS_DIVISOR = 3;
+
     private DirectMemory() {}
 
     static Config fit(Config config) {
-        return fit(config, PlatformDependent.maxDirectMemory());
+        return fitHeap(
+                fit(config, PlatformDependent.maxDirectMemory()),
+                Runtime.getRuntime().maxMemory());
+    }
+
+    /** Reduces {@code banyan.live.topic-memory} silently, because the error at that limit names the heap. */
+    static Config fitHeap(Config config, long heapBytesMax) {
+        long capBytes = heapBytesMax / TOPICS_DIVISOR;
+        return Section.at(config, "banyan.live").bytesBetween(0, Long.MAX_VALUE / 2, "topic-memory") <= capBytes
+                ? config
+                : config.withValue(
+                        "banyan.live.topic-memory", ConfigValueFactory.fromAnyRef(capBytes, "heap limit of this JVM"));
     }
 
     /** @param directBytesMax the JVM's limit of direct memory */

@@ -86,7 +86,7 @@ final class DeliveryDecoder<T> {
         this.codec = codec;
         this.resolver = resolver;
         this.skipsUndecodable = skipsUndecodable;
-        this.reassembly = new ReassemblyBudget(settings.unfinishedLimitBytes());
+        this.reassembly = new ReassemblyBudget(settings.unfinishedLimitBytes(), settings.reassembledBytesMax());
         this.lostLimit = settings.lostLimit();
     }
 

@@ -234,7 +234,7 @@ final class MessageReader {
         }
         int capacity =
                 (int) Math.min(bodyBytes, Math.max(INITIAL_BODY_BYTES, Math.max(bytes, 2L * reassemblyBuffer.length)));
-        if (!budget.tryReserve(capacity - reassemblyBuffer.length)) {
+        if (!budget.tryReserve(capacity - reassemblyBuffer.length, bodyBytes)) {
             return false;
         }
         reassemblyBuffer = Arrays.copyOf(reassemblyBuffer, capacity);

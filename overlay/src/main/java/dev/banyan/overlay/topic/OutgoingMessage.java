@@ -8,6 +8,7 @@ import dev.banyan.overlay.engine.live.MessageFormat;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * An encoded message.
@@ -31,13 +32,31 @@ record OutgoingMessage(byte[] headers, ByteBuffer value, int bytes) {
         byte[] block = HeaderBlock.encode(headers);
         long bytes = (long) MessageFormat.HEADER_BYTES + block.length + encoded.remaining();
         if (bytes > wiring.settings().messageBytesMax()) {
-            throw new OverlayException(
-                    Reason.TOO_LARGE,
-                    "cannot publish to topic " + wiring.topic() + ": the message has " + bytes
-                            + " bytes and the limit is " + wiring.settings().messageBytesMax()
-                            + ", a quarter of banyan.live.window; raise that setting on all members, or send a file");
+            checkLarge(wiring, bytes);
         }
         return new OutgoingMessage(block, encoded, (int) bytes);
+    }
+
+    private static void checkLarge(TopicWiring wiring, long bytes) {
+        String common = wiring.settings().messageBytesMax() + ", a quarter of banyan.live.window, ";
+        Optional<String> olderMember = wiring.streams().olderMember();
+        String limit;
+        if (bytes > wiring.settings().largeMessageBytesMax()) {
+            limit = wiring.settings().largeMessageBytesMax()
+                    + "; raise banyan.topic.message-limit on this node (up to 256 MiB)";
+        } else if (olderMember.isPresent()) {
+            limit = common + "while " + olderMember.get() + " runs Banyan 0.3.0; upgrade all members";
+        } else if (wiring.durable()
+                .filter(stores -> stores.storedCheck(wiring.topic()).getAsBoolean())
+                .isPresent()) {
+            limit = common + "on a durable topic; raise that setting on this node and on the stores";
+        } else {
+            return;
+        }
+        throw new OverlayException(
+                Reason.TOO_LARGE,
+                "cannot publish to topic " + wiring.topic() + ": the message has " + bytes + " bytes and the limit is "
+                        + limit + ", or send a file");
     }
 
     /** Writes the message in the {@link MessageFormat}. */

@@ -2,10 +2,13 @@ package dev.banyan.overlay.topic;
 
 /** Limits the memory that a subscription uses to reassemble fragmented messages of all its streams. Not thread-safe. */
 final class ReassemblyBudget {
+    private final long messageBytesMax;
     private long limitBytes;
     private long heldBytes;
 
-    ReassemblyBudget(long limitBytes) {
+    /** @param messageBytesMax the longest single message, even after {@link #removeLimit} */
+    ReassemblyBudget(long limitBytes, long messageBytesMax) {
+        this.messageBytesMax = messageBytesMax;
         this.limitBytes = limitBytes;
     }
 
@@ -13,8 +16,9 @@ final class ReassemblyBudget {
         limitBytes = Long.MAX_VALUE;
     }
 
-    boolean tryReserve(long bytes) {
-        if (heldBytes + bytes > limitBytes) {
+    /** Reserves more memory for a message whose whole body has {@code messageBytes}. */
+    boolean tryReserve(long bytes, long messageBytes) {
+        if (messageBytes > messageBytesMax || heldBytes + bytes > limitBytes) {
             return false;
         }
         heldBytes += bytes;

@@ -6,6 +6,7 @@ import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -13,6 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SharedPublishers {
     /** Long, because the messages of a publisher and those of its successor have no order. */
     static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+
+    /** Applies instead once these publishers take a quarter of the node's limit, which other nodes must also track. */
+    private static final Duration CROWDED_IDLE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final class Shared {
         final LivePublisher<?> publisher;
@@ -61,10 +65,31 @@ final class SharedPublishers {
     private synchronized Shared acquire(TopicWiring wiring) {
         Shared shared = byTopic.get(wiring.topic());
         if (shared == null) {
+            makeRoom(wiring);
             shared = open(wiring);
         }
         shared.activeCalls++;
         return shared;
+    }
+
+    /** Closes the least recently used publishers. The last quarter of the limit is left to the application's own. */
+    private void makeRoom(TopicWiring wiring) {
+        int quarter = Math.ceilDiv(wiring.settings().streamLimit(), 4);
+        long nowNanos = wiring.runtime().nanoClock().getAsLong();
+        while (byTopic.size() >= quarter) {
+            Map.Entry<String, Shared> oldest = byTopic.entrySet().stream()
+                    .filter(entry -> entry.getValue().activeCalls == 0)
+                    .filter(entry -> !entry.getValue().publisher.hasLostMessages())
+                    .min(Comparator.comparingLong(entry -> entry.getValue().lastUsedNanos))
+                    .orElse(null);
+            if (oldest == null
+                    || (byTopic.size() < 3 * quarter
+                            && nowNanos - oldest.getValue().lastUsedNanos < CROWDED_IDLE_TIMEOUT.toNanos())) {
+                return;
+            }
+            byTopic.remove(oldest.getKey(), oldest.getValue());
+            oldest.getValue().publisher.closeUnattended();
+        }
     }
 
     private Shared open(TopicWiring wiring) {

@@ -60,4 +60,11 @@ class DirectMemoryTest {
             logger.detachAppender(log);
         }
     }
+
+    @Test
+    void topicsGetAtMostAThirdOfTheHeap() {
+        assertThat(DirectMemory.fitHeap(DEFAULTS, 300 * MIB).getBytes("banyan.live.topic-memory"))
+                .isEqualTo(100 * MIB);
+        assertThat(DirectMemory.fitHeap(DEFAULTS, 4096 * MIB)).isSameAs(DEFAULTS);
+    }
 }

@@ -237,6 +237,26 @@ class DeliveryDecoderTest {
     }
 
     @Test
+    void aMessageTooLargeForTheHeapIsAGapEvenUnderTheBlockingPolicy() {
+        DeliveryDecoder<byte[]> small = new DeliveryDecoder<>(
+                TopicCodec.bytes(),
+                Records.with(ManualRuntime.settings(), "reassembledBytesMax", 50_000),
+                OnlyMember.A,
+                _ -> false);
+        small.removeReassemblyLimit();
+        byte[] message = Frames.message(Headers.NONE, new byte[100_000]);
+        small.streamStarted(STREAM, StreamPosition.START, 1);
+        small.bytesDelivered(STREAM, Unpooled.wrappedBuffer(message, 0, 8192));
+        assertThat(small.next()).isNull();
+        assertThat(small.partialBytes()).isZero();
+        small.bytesDelivered(STREAM, Unpooled.wrappedBuffer(message, 8192, message.length - 8192));
+
+        assertThat(small.next())
+                .isInstanceOfSatisfying(
+                        Delivery.Gap.class, gap -> assertThat(gap.reason()).isEqualTo(Delivery.Gap.Reason.NO_ROOM));
+    }
+
+    @Test
     void aMessageThatFindsNoRoomIsAGap() {
         DeliveryDecoder<byte[]> small = new DeliveryDecoder<>(
                 TopicCodec.bytes(),

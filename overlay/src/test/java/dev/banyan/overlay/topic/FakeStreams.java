@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -70,6 +71,13 @@ final class FakeStreams implements LiveStreams {
 
     /** Whether acknowledgements say that members are cut off. */
     boolean partitioned;
+
+    Optional<String> olderMember = Optional.empty();
+
+    @Override
+    public Optional<String> olderMember() {
+        return olderMember;
+    }
 
     @Override
     public CompletionStage<List<TopicStatistics>> topics() {

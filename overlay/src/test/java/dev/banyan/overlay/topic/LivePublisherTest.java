@@ -351,13 +351,23 @@ class LivePublisherTest {
     }
 
     @Test
-    void aMessageLongerThanAQuarterOfTheWindowIsRefused() {
+    void aMessageBeyondTheLimitIsRefusedWhateverTheWindow() {
+        Publisher<byte[]> publisher = publisher(
+                PublisherOptions.defaults(), "banyan.live.window = 64 KiB, banyan.topic.message-limit = 100000");
+        assertThat(publisher.tryPublish(bytes(100_000))).isTrue();
+        assertThat(failure(publisher.publish(bytes(100_001))))
+                .hasMessageContainingAll("100013", "100012", "banyan.topic.message-limit");
+    }
+
+    @Test
+    void aMessageLongerThanAQuarterOfTheWindowIsRefusedWhileAMemberIsOlder() {
+        streams.olderMember = Optional.of("old");
         Publisher<byte[]> publisher = publisher(PublisherOptions.defaults(), "banyan.live.window = 64 KiB");
         int longest = 16 * 1024 - HEAD;
         assertThat(publisher.tryPublish(bytes(longest))).isTrue();
         assertThat(failure(publisher.publish(bytes(longest + 1))))
                 .isInstanceOf(OverlayException.class)
-                .hasMessageContainingAll("16385", "16384", "banyan.live.window");
+                .hasMessageContainingAll("16385", "16384", "banyan.live.window", "0.3.0");
         assertThatThrownBy(() -> publisher.tryPublish(bytes(longest - 8), Headers.of("k", "v")))
                 .isInstanceOf(OverlayException.class);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class MessageReaderTest {
     private static final long LIMIT = 10_000;
 
-    private final ReassemblyBudget unfinished = new ReassemblyBudget(LIMIT);
+    private final ReassemblyBudget unfinished = new ReassemblyBudget(LIMIT, Long.MAX_VALUE);
     private final MessageReader reader = new MessageReader(unfinished);
     private final List<String> found = new ArrayList<>();
 

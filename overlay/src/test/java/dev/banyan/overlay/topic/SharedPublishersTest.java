@@ -9,6 +9,7 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.base.text.CapturedLog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -94,8 +95,18 @@ class SharedPublishersTest extends SmallBufferTopic {
     }
 
     @Test
+    void theLeastRecentlyUsedPublishersMakeRoomForOtherTopics() {
+        pumpWhile(() -> topic.publish("first"));
+        runtime.advance(Duration.ofSeconds(1));
+        pumpWhile(() -> IntStream.range(0, 256)
+                .forEach(room -> topics.topic("room." + room, TopicCodec.text()).publish("")));
+
+        assertThat(streams.outgoing).filteredOn(stream -> stream.closed).containsExactly(streams.outgoing.getFirst());
+    }
+
+    @Test
     void aValueThatIsTooLargeThrowsAndOpensNoPublisher() {
-        String value = "x".repeat(ManualRuntime.settings().messageBytesMax());
+        String value = "x".repeat(ManualRuntime.settings().largeMessageBytesMax());
 
         assertThatThrownBy(() -> topic.publish(value))
                 .isInstanceOfSatisfying(

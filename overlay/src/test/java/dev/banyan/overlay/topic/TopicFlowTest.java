@@ -138,9 +138,10 @@ class TopicFlowTest extends SmallBufferTopic {
     void aValueThatCannotBePublishedCancelsTheUpstream() {
         PublishingSubscriber<String> sink = topic.publisher().flowSubscriber();
 
-        Upstream upstream = new Upstream(List.of("x".repeat(5 << 20), "next"), sink);
+        Upstream upstream = new Upstream(List.of("x".repeat(65 << 20), "next"), sink);
 
-        assertThatThrownBy(() -> Await.result(sink.completion(), SOON)).hasMessageContaining("banyan.live.window");
+        assertThatThrownBy(() -> Await.result(sink.completion(), SOON))
+                .hasMessageContaining("banyan.topic.message-limit");
         assertThat(upstream.cancelled).isTrue();
         assertThat(streams.outgoing.get(0).closed).isTrue();
     }

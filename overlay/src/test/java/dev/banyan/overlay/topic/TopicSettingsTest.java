@@ -11,7 +11,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Settings of topics, and what is refused. */
 class TopicSettingsTest {
     @Test
-    void theLongestMessageIsAQuarterOfTheWindow() {
+    void aWindowThatWasRaisedForLargeMessagesStillAllowsThem() {
+        assertThat(ManualRuntime.settings("banyan.live.window = 512 MiB").largeMessageBytesMax())
+                .isEqualTo(128 << 20);
+    }
+
+    @Test
+    void everyMemberAcceptsAQuarterOfTheWindow() {
         assertThat(ManualRuntime.settings().messageBytesMax()).isEqualTo(4 << 20);
         assertThat(ManualRuntime.settings("banyan.live.window = 64 KiB").messageBytesMax())
                 .isEqualTo(16 << 10);

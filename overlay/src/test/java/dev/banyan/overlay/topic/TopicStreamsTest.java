@@ -273,11 +273,11 @@ class TopicStreamsTest {
     void aValueThatCannotBePublishedFailsTheSink() {
         CompletionStage<Done> done = Source.single(new byte[100_000])
                 .runWith(
-                        topic(TopicCodec.bytes(), "banyan.live.window = 64 KiB")
+                        topic(TopicCodec.bytes(), "banyan.live.window = 64 KiB, banyan.topic.message-limit = 16 KiB")
                                 .publisher()
                                 .sink(),
                         system);
-        assertThat(failure(done)).hasMessageContaining("banyan.live.window");
+        assertThat(failure(done)).hasMessageContaining("banyan.topic.message-limit");
     }
 
     @Test

@@ -26,6 +26,11 @@ public record WireVersions(int oldest, int newest) {
         }
     }
 
+    /** Whether a protocol version is that of Banyan 0.3.0, or an earlier one. */
+    public static boolean isPreviousRelease(int version) {
+        return version <= 5;
+    }
+
     /** Whether the two ranges overlap. */
     public boolean overlaps(WireVersions other) {
         return newest >= other.oldest && other.newest >= oldest;

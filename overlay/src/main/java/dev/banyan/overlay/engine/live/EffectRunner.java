@@ -48,7 +48,8 @@ final class EffectRunner implements StreamHost {
                 endpoints.withPublisher(
                         receipt.stream(), publisher -> publisher.listener().receipt(receipt));
             case LiveEffect.Drop drop -> logs.dropReceived(drop.handle());
-            case LiveEffect.RestartLog restart -> logs.begin(restart.stream(), restart.at());
+            case LiveEffect.RestartLog restart ->
+                logs.begin(restart.stream(), restart.offset(), restart.firstBoundary());
             case LiveEffect.RetireLog retire -> endpoints.removePublisher(retire.stream());
             case LiveEffect.DiscardLog discard -> {
                 logs.discard(discard.stream());

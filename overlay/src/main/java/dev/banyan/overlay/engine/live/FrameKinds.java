@@ -38,6 +38,7 @@ final class FrameKinds {
     static final int ACKNOWLEDGED = 29;
     static final int LOST = 30;
     static final int REFUSED = 31;
+    static final int LOG_START = 32;
 
     /** A flag in a subscriber count: at least one subscription has the policy {@code BLOCK}. */
     static final int FLAG_BLOCKING = 1;
@@ -66,6 +67,6 @@ final class FrameKinds {
 
     /** Whether this version knows the kind. Also true for the unassigned code 0, which the decoder rejects. */
     static boolean isKnown(int kind) {
-        return kind <= REFUSED;
+        return kind <= LOG_START;
     }
 }

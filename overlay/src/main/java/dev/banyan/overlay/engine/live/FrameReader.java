@@ -75,6 +75,8 @@ final class FrameReader {
             case FrameKinds.RESUMED -> new LiveFrame.Resumed(stream());
             case FrameKinds.DEMOTED -> new LiveFrame.Demoted(alias(), in.flag("demotion"));
             case FrameKinds.LEAVING -> new LiveFrame.Leaving(node());
+
+            case FrameKinds.LOG_START -> new LiveFrame.LogStart(stream(), offset("start of the log"));
             default -> new LiveFrame.Recovery(recovery(kind));
         };
     }

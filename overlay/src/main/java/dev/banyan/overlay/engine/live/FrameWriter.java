@@ -165,6 +165,12 @@ record FrameWriter(FrameOut out, boolean more) {
                 out.u8(FrameKinds.LEAVING);
                 node(leaving.node());
             }
+
+            case LiveFrame.LogStart start -> {
+                out.u8(FrameKinds.LOG_START);
+                stream(start.stream());
+                out.number(start.offset());
+            }
             case LiveFrame.Recovery recovery -> write(recovery.message());
         }
     }

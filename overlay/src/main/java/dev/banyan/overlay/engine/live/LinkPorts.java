@@ -35,8 +35,9 @@ final class LinkPorts {
 
         /**
          * The frames that wait for the link to become writable. The queue is needed because a new neighbour is sent one
-         * {@link LiveFrame.Recovery} frame for each recently ended stream, which can be more than the link accepts at
-         * once. Other frames join the queue only while it is not empty, so that all frames stay in order.
+         * {@link LiveFrame.Recovery} frame for each recently ended stream, and a report or confirmation of each
+         * topic, which can be more than the link accepts at once.
+         * Other frames join the queue only while it is not empty, so that all frames stay in order.
          */
         private final ArrayDeque<QueuedFrame> backlog = new ArrayDeque<>(0);
 
@@ -116,8 +117,12 @@ final class LinkPorts {
     void send(int number, LiveFrame frame) {
         Port port = byNumber.get(number);
         if (port != null) {
-            for (ByteBuf payload : codec.encode(frame, port.link.version())) {
-                if (port.hasBacklog() || frame instanceof LiveFrame.Recovery) {
+            List<ByteBuf> payloads = codec.encode(frame, port.link.version());
+            boolean isBulky = payloads.size() > 1
+                    || frame instanceof LiveFrame.Recovery
+                    || frame instanceof LiveFrame.TopicSynced;
+            for (ByteBuf payload : payloads) {
+                if (port.hasBacklog() || isBulky) {
                     port.enqueue(new QueuedFrame(LiveCodec.LIVE_CONTROL, payload, List.of(), payload.readableBytes()));
                 } else {
                     port.link.send(LiveCodec.LIVE_CONTROL, payload, List.of());

@@ -3,6 +3,7 @@ package dev.banyan.overlay.engine.live;
 import dev.banyan.overlay.engine.live.core.LiveFrame;
 import dev.banyan.overlay.net.link.frame.Frame;
 import dev.banyan.overlay.net.link.frame.FrameTypes;
+import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
@@ -72,11 +73,14 @@ public final class LiveCodec {
      * Encodes a frame as payloads of type {@link #LIVE_CONTROL}, in order; usually there is only one. The payloads are
      * allocated by {@link Frame#allocateHead}, and the caller releases them.
      *
-     * @param version the protocol version negotiated for the link; currently has no effect on the encoding
+     * @param version the protocol version negotiated for the link; a frame that it lacks yields no payload
      * @throws IllegalArgumentException if a number is out of range or the frame is too large; no buffer needs to be
      *     released in that case
      */
     public List<ByteBuf> encode(LiveFrame frame, int version) {
+        if (frame instanceof LiveFrame.LogStart && WireVersions.isPreviousRelease(version)) {
+            return List.of();
+        }
         int bytes = LiveFrameSize.of(frame);
         if (bytes <= payloadLimitBytes) {
             return List.of(encode(frame, bytes, false));

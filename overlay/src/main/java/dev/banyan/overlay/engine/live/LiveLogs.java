@@ -49,10 +49,10 @@ final class LiveLogs {
         this.allocator = allocator;
     }
 
-    /** Creates an empty log that starts at a message boundary, replacing any existing log of the stream. */
-    void begin(StreamId stream, StreamPosition at) {
+    /** Replaces the stream's log, if any, with an empty one that starts at an offset, at or before a message boundary. */
+    void begin(StreamId stream, long offset, StreamPosition firstBoundary) {
         discard(stream);
-        logs.put(stream, new Log(new StreamLog(allocator, at.offset()), at));
+        logs.put(stream, new Log(new StreamLog(allocator, offset), firstBoundary));
     }
 
     /** Appends bytes, and takes ownership of the buffer. */

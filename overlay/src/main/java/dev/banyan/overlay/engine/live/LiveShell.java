@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -88,6 +89,7 @@ public final class LiveShell implements LiveStreams {
     private boolean runScheduled;
     private boolean leaving;
     private boolean closed;
+    private volatile Optional<String> olderMember = Optional.empty();
     private String closeReason = "this node has left the group or is leaving it";
 
     /** Creates a shell without links, publishers or subscriptions. */
@@ -124,7 +126,7 @@ public final class LiveShell implements LiveStreams {
                 return;
             }
             endpoints.add(stream, publisher);
-            logs.begin(stream, StreamPosition.START);
+            logs.begin(stream, 0, StreamPosition.START);
             feedAndRun((core, now) -> core.publisherOpened(now, stream));
         };
         if (!tryExecute(open)) {
@@ -152,6 +154,11 @@ public final class LiveShell implements LiveStreams {
             listener.closed("this node has stopped", true);
         }
         return subscription;
+    }
+
+    @Override
+    public Optional<String> olderMember() {
+        return olderMember;
     }
 
     @Override
@@ -416,6 +423,9 @@ public final class LiveShell implements LiveStreams {
     void settled() {
         if (isCoreRunning || closed) {
             return;
+        }
+        if (!olderMember.equals(feed().core().olderMember())) {
+            olderMember = feed().core().olderMember();
         }
         wiring.owner().settled();
         if (leaving) {

@@ -5,6 +5,7 @@ import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
 import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -32,6 +33,11 @@ public interface LiveStreams {
      * @throws IllegalArgumentException if the topic name is invalid
      */
     IncomingStreams subscribe(String topic, StartAt start, SlowPolicy policy, SubscriberListener listener);
+
+    /** Returns the name of a member that runs Banyan 0.3.0, which expects no message beyond a quarter of the window. */
+    default Optional<String> olderMember() {
+        return Optional.empty();
+    }
 
     /** Returns the resource usage of this node's streams; fails if the node has stopped. */
     CompletionStage<LiveUsage> resourceUsage();

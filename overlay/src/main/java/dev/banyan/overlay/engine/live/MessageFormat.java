@@ -8,10 +8,7 @@ package dev.banyan.overlay.engine.live;
 public final class MessageFormat {
     /** The combined length of the two fields that precede the body; unrelated to the message's named headers. */
     public static final int HEADER_BYTES = 12;
-    /**
-     * The maximum length of a message body, 256 MiB. A message may fill at most a quarter of a stream's buffer ({@code
-     * banyan.live.window}), which is at most 1 GiB.
-     */
+    /** The maximum length of a message body, whatever the settings. */
     public static final int BODY_BYTES_MAX = 256 << 20;
 
     private static final int HEADERS_BIT = 0x8000_0000;

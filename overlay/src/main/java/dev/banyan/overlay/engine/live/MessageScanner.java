@@ -9,7 +9,7 @@ final class MessageScanner {
     private long nextEnd = StreamPosition.UNKNOWN;
     private boolean corrupt;
 
-    /** Starts scanning at {@code boundary}, which must be the current end of the log. */
+    /** Starts scanning at {@code boundary}, which must be at or beyond the current end of the log. */
     MessageScanner(StreamLog log, StreamPosition boundary) {
         this.log = log;
         this.lastBoundary = boundary;

@@ -38,12 +38,14 @@ import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.TreeProtocol;
+import dev.banyan.tree.protocol.WireVersions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -517,14 +519,32 @@ public final class GroupCore {
     private final class MemberTableChanges implements MemberTableListener {
         private final NameConflict conflict = new NameConflict(self);
 
+        /** The names of the live members that run Banyan 0.3.0. */
+        private final TreeSet<String> olderMembers = new TreeSet<>();
+
         @Override
         public void changed(Entry entry, boolean alive) {
             contacts.entryChanged(entry, alive, nowNanos);
+            setOlder(
+                    entry.owner(),
+                    alive
+                            && MemberEntry.of(entry)
+                                    .filter(member -> WireVersions.isPreviousRelease(member.version()))
+                                    .isPresent());
         }
 
         @Override
         public void forgotten(Entry entry) {
             contacts.entryForgotten(entry, nowNanos);
+            setOlder(entry.owner(), false);
+        }
+
+        private void setOlder(String name, boolean isOlder) {
+            if (!name.equals(self.name()) && (isOlder ? olderMembers.add(name) : olderMembers.remove(name))) {
+                Optional<String> first = olderMembers.stream().findFirst();
+                deferred.add(
+                        () -> streams(nowNanos).addAndRun(nowNanos, (core, at) -> core.olderMemberChanged(at, first)));
+            }
         }
 
         @Override

@@ -10,6 +10,7 @@ import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
 import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -23,6 +24,11 @@ record CurrentStreams(Supplier<LiveStreams> current) implements LiveStreams {
     @Override
     public IncomingStreams subscribe(String topic, StartAt start, SlowPolicy policy, SubscriberListener listener) {
         return current.get().subscribe(topic, start, policy, listener);
+    }
+
+    @Override
+    public Optional<String> olderMember() {
+        return current.get().olderMember();
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.banyan.overlay.engine.live.core.TopicStatistics;
 import dev.banyan.overlay.net.security.MessageSignatures;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -116,6 +117,11 @@ public final class SignedStreams implements LiveStreams {
                     .exceptionally(_ -> false);
         }
         return announcement;
+    }
+
+    @Override
+    public Optional<String> olderMember() {
+        return delegate.olderMember();
     }
 
     @Override

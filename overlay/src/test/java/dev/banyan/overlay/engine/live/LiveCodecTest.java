@@ -46,6 +46,12 @@ class LiveCodecTest {
     }
 
     @Test
+    void thePreviousReleaseIsNotSentTheStartOfALog() {
+        assertThat(codec.encode(new LiveFrame.LogStart(LiveFrameSamples.LONG_STREAM, 1), 5))
+                .isEmpty();
+    }
+
+    @Test
     void whatIsSaidAllTheTimeIsShort() {
         assertThat(LiveFrameSize.of(new LiveFrame.Grant(1, 1L << 29, 1L << 29))).isEqualTo(10);
         assertThat(LiveFrameSize.of(

@@ -87,7 +87,7 @@ class LiveDecoderFuzzTest {
                 // Small numbers reach deeper.
                 bytes[i] = (byte) (random.nextBoolean() ? random.nextInt(3) : bytes[i]);
             }
-            bytes[0] = (byte) random.nextInt(FrameKinds.REFUSED + 1);
+            bytes[0] = (byte) random.nextInt(FrameKinds.LOG_START + 1);
             decode(bytes, seed);
         }
         assertThat(read).as("frames that could be read").isGreaterThan(CASES / 1000);

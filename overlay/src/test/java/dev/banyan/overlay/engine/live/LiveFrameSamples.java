@@ -91,6 +91,7 @@ final class LiveFrameSamples {
                 new LiveFrame.Resumed(LONG_STREAM),
                 new LiveFrame.Demoted(1, true),
                 new LiveFrame.Demoted(Integer.MAX_VALUE, false),
+                new LiveFrame.LogStart(LONG_STREAM, 1L << 40),
                 new LiveFrame.Leaving(SHORT_NODE)));
         RecoveryMessage.History history = new RecoveryMessage.History(
                 LONG_STREAM,

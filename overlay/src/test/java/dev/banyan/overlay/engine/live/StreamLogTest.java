@@ -198,7 +198,7 @@ class StreamLogTest {
     void aSmallCopyIsReusedOnlyAfterItsRelease() {
         LiveLogs logs = new LiveLogs(ALLOCATOR);
         StreamId stream = new StreamId("t", new NodeId("a", 1, "a:1"), 1);
-        logs.begin(stream, StreamPosition.START);
+        logs.begin(stream, 0, StreamPosition.START);
         logs.append(stream, buffer(new byte[] {0, 0, 3, 4, 5}, 0, 5));
 
         ByteBuf held = logs.copy(stream, 1, 2);

@@ -452,11 +452,8 @@ final class Absences {
         // is no such child, because the member is this node or has moved away, the request applies to this node's whole
         // subtree.
         NodeId nextHop = request.member().map(roster::via).orElse(null);
-        for (SubscriptionState subscription : state.subscriptions.values()) {
-            if (nextHop == null
-                    && request.topic().map(subscription.topic::covers).orElse(true)) {
-                subscription.interrupt(state);
-            }
+        if (nextHop == null) {
+            state.subscriptionsCovering(request.topic()).forEach(subscription -> subscription.interrupt(state));
         }
         Optional<NodeId> member = nextHop == null ? Optional.empty() : request.member();
         for (PeerLink link : state.links.values()) {

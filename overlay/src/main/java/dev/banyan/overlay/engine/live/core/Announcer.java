@@ -30,6 +30,7 @@ final class Announcer {
         }
         channel.refusedByPeer = false;
         sendHistory(stream, link);
+        sendLogStart(stream, link);
         link.assignOwnAlias(channel);
         channel.ownAdvertisedLogEnd = advertisedEnd(stream);
         state.send(
@@ -72,6 +73,15 @@ final class Announcer {
 
     void sendHistory(StreamState stream, PeerLink link) {
         state.send(link, stream.history(state.elapsedNanos()));
+    }
+
+    /** Sends the start of the log if it is not at a known message boundary, and returns whether it did. */
+    private boolean sendLogStart(StreamState stream, PeerLink link) {
+        boolean isWithinMessage = stream.hasLog && stream.logStart < stream.firstBoundary.offset();
+        if (isWithinMessage) {
+            state.send(link, new LiveFrame.LogStart(stream.id, stream.logStart));
+        }
+        return isWithinMessage;
     }
 
     void sendFinalWatermark(StreamState stream, PeerLink link) {
@@ -249,6 +259,9 @@ final class Announcer {
             if (channel.ownAlias != 0) {
                 channel.ownAdvertisedLogEnd = advertisedEnd(channel.stream);
                 held.add(new HeldRange(channel.ownAlias, channel.stream.firstBoundary, channel.ownAdvertisedLogEnd));
+                if (sendLogStart(channel.stream, link)) {
+                    break;
+                }
             }
         }
         if (!held.isEmpty()) {

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ final class Archive {
     private final LinkedHashMap<StreamId, StreamState> streams = new LinkedHashMap<>();
 
     private final LinkedHashSet<StreamState> offered = new LinkedHashSet<>();
+    private final LinkedHashMap<String, LinkedHashSet<StreamState>> offeredByTopic = new LinkedHashMap<>();
     private final LinkedHashSet<StreamState> evictable = new LinkedHashSet<>();
 
     /** For each publishing node, the highest {@link StreamId#number} of a stream whose tombstone was dropped. */
@@ -74,6 +76,22 @@ final class Archive {
 
     Collection<StreamState> offered() {
         return offered;
+    }
+
+    /** Returns the offered streams that a topic or pattern covers, oldest first. */
+    Collection<StreamState> offered(TopicState wanted) {
+        if (wanted.isPattern()) {
+            return offered.stream()
+                    .filter(stream -> wanted.matches(stream.id.topic()))
+                    .toList();
+        }
+        return Objects.requireNonNullElse(offeredByTopic.get(wanted.name), List.of());
+    }
+
+    private boolean removeOffer(StreamState stream) {
+        offeredByTopic.computeIfPresent(
+                stream.id.topic(), (_, ofTopic) -> ofTopic.remove(stream) && ofTopic.isEmpty() ? null : ofTopic);
+        return offered.remove(stream);
     }
 
     /**
@@ -112,6 +130,9 @@ final class Archive {
         stream.offeredUntilNanos = stream.archivedNanos + Math.max(retainNanos - ageNanos, minOfferNanos);
         streams.put(stream.id, stream);
         offered.add(stream);
+        offeredByTopic
+                .computeIfAbsent(stream.id.topic(), _ -> new LinkedHashSet<>(2))
+                .add(stream);
         nextSweepNanos = Math.min(nextSweepNanos, expiryNanos(stream));
         updateCharge(stream);
         state.touch(stream);
@@ -121,7 +142,7 @@ final class Archive {
     void remove(StreamState stream) {
         charge(stream, 0, false);
         streams.remove(stream.id);
-        offered.remove(stream);
+        removeOffer(stream);
         evictable.remove(stream);
         stream.archived = false;
     }
@@ -189,7 +210,7 @@ final class Archive {
         if (state.nowNanos >= nextSweepNanos) {
             expireOffers();
         }
-        while (!evictable.isEmpty() && chargedBytes > state.memory.sharedBytes() - state.memory.usedBytes()) {
+        while (!evictable.isEmpty() && chargedBytes > state.memory.unreservedBytes() - state.memory.usedBytes()) {
             discardLog(evictable.iterator().next());
         }
         for (StreamState stream = nextToDrop(); stream != null; stream = nextToDrop()) {
@@ -243,7 +264,7 @@ final class Archive {
     }
 
     private void withdrawOffer(StreamState stream) {
-        if (offered.remove(stream) && stream.finalOffset > 0) {
+        if (removeOffer(stream) && stream.finalOffset > 0) {
             newestWithdrawnArchivedNanos = Math.max(newestWithdrawnArchivedNanos, stream.archivedNanos);
         }
     }

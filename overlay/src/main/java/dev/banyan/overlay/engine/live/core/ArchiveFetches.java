@@ -4,6 +4,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -345,7 +346,7 @@ final class ArchiveFetches {
                 close(channel);
             }
         }
-        state.emit(new LiveEffect.RestartLog(stream.id, source.peerFirstBoundary));
+        state.emit(new LiveEffect.RestartLog(stream.id, stream.logStart, stream.firstBoundary));
         state.emit(new LiveEffect.RetireLog(stream.id));
         retention.handleOverrunReaders(stream, GapReason.RELEASED);
     }
@@ -377,7 +378,7 @@ final class ArchiveFetches {
         stream.search = null;
         activeStreams.remove(stream);
         List<SubscriptionState> waiting = new ArrayList<>();
-        for (SubscriptionState subscription : state.subscriptions.values()) {
+        for (SubscriptionState subscription : state.subscriptionsCovering(Optional.of(stream.id.topic()))) {
             if (subscription.queuedArchived.remove(stream) || search.subscriptions.contains(subscription)) {
                 subscription.searchEnded(state, stream);
                 waiting.add(subscription);

@@ -47,6 +47,10 @@ final class Channel {
     StreamPosition peerFirstBoundary = StreamPosition.START;
     StreamPosition peerLastBoundary = StreamPosition.START;
     long peerLogEnd = NO_LOG;
+
+    /** The first offset that the peer can send; at most that of {@link #peerFirstBoundary}. */
+    long peerLogStart;
+
     long ownAdvertisedLogEnd = NO_LOG;
 
     /** The highest offset up to which the peer has ever had credit. Bytes up to that offset may be in flight. */
@@ -69,6 +73,15 @@ final class Channel {
     long watchedLowestOffset;
     /** Whether the child's subtree is demoted: it is too slow, or wants the topic but refused this closed stream. */
     boolean excluded;
+
+    void setPeerLog(StreamPosition first, long logEnd) {
+        peerFirstBoundary = first;
+        LiveFrame.LogStart start = link.pendingLogStart;
+        peerLogStart = start != null && start.stream().equals(stream.id)
+                ? Math.min(first.offset(), start.offset())
+                : first.offset();
+        peerLogEnd = logEnd;
+    }
 
     /** Towards a child, whether the stream has not ended; otherwise, whether it is published in this node's subtree. */
     boolean isStreamActive() {

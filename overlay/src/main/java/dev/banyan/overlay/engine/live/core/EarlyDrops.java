@@ -1,6 +1,8 @@
 package dev.banyan.overlay.engine.live.core;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +20,11 @@ final class EarlyDrops {
      */
     private static final long NEWER_MARGIN_NANOS = 1_000_000_000;
 
-    /** The key of a record for all topics, which absorbs the oldest records beyond {@code banyan.live.topic-limit}. */
+    /** The key of a record for all topics, which absorbs the oldest records beyond {@link #recordsMax}. */
     private static final Optional<String> ANY_TOPIC = Optional.empty();
+
+    /** Applies unless {@code banyan.live.topic-limit} is set. */
+    private static final int RECORDS_MAX = 16_384;
 
     private final LiveState state;
 
@@ -43,12 +48,10 @@ final class EarlyDrops {
         if (isExpired(archivedNanos)) {
             return;
         }
-        for (SubscriptionState subscription : state.subscriptions.values()) {
+        for (SubscriptionState subscription : state.subscriptionsCovering(message.topic())) {
             // A subscription that became ready while this node was the root had no records from a parent, so check it
             // now.
-            if (subscription.readyAtRoot
-                    && archivedNanos <= subscription.readyNanos
-                    && affects(message.topic(), subscription)) {
+            if (subscription.readyAtRoot && archivedNanos <= subscription.readyNanos && subscription.start.isNumber()) {
                 subscription.readyAtRoot = false;
                 subscription.interrupt(state);
             }
@@ -63,7 +66,7 @@ final class EarlyDrops {
     private void record(Optional<String> topic, long archivedNanos) {
         Long known = firstArchivedNanos.remove(topic);
         firstArchivedNanos.put(topic, known == null ? archivedNanos : Math.max(known, archivedNanos));
-        if (firstArchivedNanos.size() > state.settings.topicLimit() + 1) {
+        if (firstArchivedNanos.size() > recordsMax() + 1) {
             Optional<String> oldest = firstArchivedNanos.keySet().stream()
                     .filter(Optional::isPresent)
                     .findFirst()
@@ -72,28 +75,42 @@ final class EarlyDrops {
         }
     }
 
+    private int recordsMax() {
+        return state.settings.topicLimit().orElse(RECORDS_MAX);
+    }
+
     /**
      * Sends a child the records for a topic or wildcard pattern that the child has just requested. If {@code wanted} is
      * null, the link leads to a new parent, which is sent all records.
      */
     void sendRecords(@Nullable TopicState wanted, PeerLink link) {
-        firstArchivedNanos.values().removeIf(this::isExpired);
-        firstArchivedNanos.forEach((topic, archivedNanos) -> {
-            if (wanted == null || topic.map(wanted::covers).orElse(true)) {
-                state.send(link, new RecoveryMessage.Dropped(topic, state.ageNanos(archivedNanos)));
-            }
-        });
+        for (Optional<String> topic : recordedTopics(wanted)) {
+            state.send(
+                    link,
+                    new RecoveryMessage.Dropped(
+                            topic, state.ageNanos(firstArchivedNanos.getOrDefault(topic, LiveState.NEVER))));
+        }
     }
 
     /** Whether the subscription starts at a given message number, and covers a topic that has an unexpired record. */
     boolean affects(SubscriptionState subscription) {
-        firstArchivedNanos.values().removeIf(this::isExpired);
-        return firstArchivedNanos.keySet().stream().anyMatch(topic -> affects(topic, subscription));
+        return subscription.start.isNumber()
+                && !recordedTopics(subscription.topic).isEmpty();
     }
 
-    private static boolean affects(Optional<String> topic, SubscriptionState subscription) {
-        return subscription.start.isNumber()
-                && topic.map(subscription.topic::covers).orElse(true);
+    /** Returns the keys of the unexpired records that affect a topic or pattern; all of them for null. */
+    private List<Optional<String>> recordedTopics(@Nullable TopicState wanted) {
+        while (!firstArchivedNanos.isEmpty()
+                && isExpired(firstArchivedNanos.firstEntry().getValue())) {
+            firstArchivedNanos.pollFirstEntry();
+        }
+        Collection<Optional<String>> candidates = wanted == null || wanted.isPattern()
+                ? firstArchivedNanos.keySet()
+                : List.of(Optional.of(wanted.name), ANY_TOPIC);
+        return candidates.stream()
+                .filter(topic -> !isExpired(firstArchivedNanos.getOrDefault(topic, LiveState.NEVER))
+                        && (wanted == null || topic.map(wanted::covers).orElse(true)))
+                .toList();
     }
 
     private boolean isExpired(long archivedNanos) {

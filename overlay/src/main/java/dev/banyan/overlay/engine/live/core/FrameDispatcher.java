@@ -123,6 +123,7 @@ final class FrameDispatcher {
                 case LiveFrame.Awaited awaited -> onAwaited(awaited);
                 case LiveFrame.StreamAnnounced announced -> onStreamAnnounced(announced);
                 case LiveFrame.GrantAhead grant -> onGrantAhead(grant);
+                case LiveFrame.LogStart start -> link.pendingLogStart = start;
                 case LiveFrame.Revoke revoke -> onRevoke(revoke);
                 case LiveFrame.Interest interest -> onInterest(interest);
                 case LiveFrame.TopicSynced synced -> onTopicSynced(synced);
@@ -135,7 +136,11 @@ final class FrameDispatcher {
                 case LiveFrame.Resumed resumed -> onResumed(resumed);
                 case LiveFrame.Demoted demoted -> onDemoted(demoted);
                 case LiveFrame.Leaving _ -> onLeaving();
+
                 case LiveFrame.Recovery recovery -> onRecovery(recovery);
+            }
+            if (!(frame instanceof LiveFrame.LogStart)) {
+                link.pendingLogStart = null;
             }
         }
 
@@ -165,9 +170,8 @@ final class FrameDispatcher {
             Channel channel = link.getOrCreateChannel(stream);
             link.bindPeerAlias(channel);
             channel.immediateRetryUsed = false;
-            channel.peerFirstBoundary = frame.first();
+            channel.setPeerLog(frame.first(), frame.logEnd());
             channel.peerLastBoundary = frame.last();
-            channel.peerLogEnd = frame.logEnd();
             stream.setPublisherBelow(channel, link.isChild() && frame.publisherBelow());
             if (frame.floor() > stream.floor) {
                 stream.floor = frame.floor();
@@ -211,8 +215,7 @@ final class FrameDispatcher {
             for (HeldRange held : frame.held()) {
                 Channel channel = link.byPeerAlias(held.alias());
                 if (channel != null) {
-                    channel.peerFirstBoundary = held.first();
-                    channel.peerLogEnd = held.logEnd();
+                    channel.setPeerLog(held.first(), held.logEnd());
                     components.upstreams().positionReceived(channel);
                     state.touch(channel.stream);
                 } else if (!link.wasAssignedByPeer(held.alias())) {
@@ -246,7 +249,9 @@ final class FrameDispatcher {
                 channel.sendCursor.creditEnd = Math.max(channel.sendCursor.creditEnd, frame.until());
             } else if (stream.hasLog && frame.from() >= stream.logStart) {
                 channel.sendCursor.openAt(frame.from(), frame.until());
+                // The peer's log ends there, even if its last position update predates that log.
                 channel.peerLogEnd = Math.max(channel.peerLogEnd, frame.from());
+                channel.peerLogStart = Math.min(channel.peerLogStart, frame.from());
             } else {
                 link.urgentPositions.add(channel);
             }

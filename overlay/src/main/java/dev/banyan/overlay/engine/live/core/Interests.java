@@ -9,14 +9,31 @@ import java.util.TreeMap;
 
 /**
  * Tracks which topics are wanted through which link, so that streams cross only links that lead to a subscriber. While
- * this node is at {@code banyan.live.topic-limit}, it refuses requests for new topics, and admits them once there is
+ * this node has used up its {@link TopicBudget}, it refuses requests for new topics, and admits them once there is
  * room. A refused request for a pattern is not retried.
  */
 final class Interests {
     private static final int INTERESTS_PER_FRAME = 64;
 
-    /** The most refused topics remembered per link. Equals the largest topic limit that a neighbour can configure. */
+    /** The most refused topics remembered per link; see {@link PeerLink#hasForgottenRefusals}. */
     private static final int REFUSED_TOPICS_MAX = 100_000;
+
+    /**
+     * A child is asked for this many topics in advance, which saves a new stream a round trip at each relay. Further
+     * topics are requested only while they have streams, so that a member need not know all topics of its group.
+     */
+    private static final int ADVANCE_REQUESTS_MAX = TopicBudget.OLDER_TOPIC_LIMIT;
+
+    /** At most this many topics are settled per {@link #SLICE_NANOS}, so that links are served in between. */
+    private static final int TOPICS_PER_SLICE = 1024;
+
+    private static final long SLICE_NANOS = 5_000_000;
+
+    /** The names of the touched topics that have yet to be settled, oldest first. */
+    private final LinkedHashSet<String> unsettledTopics = new LinkedHashSet<>();
+
+    private long sliceEndNanos = LiveState.NEVER;
+    private int topicsLeftInSlice;
 
     /** The topics that this node keeps receiving for subscribers that are cut off ({@link TopicState#keptForOrphans}). */
     private final LinkedHashSet<TopicState> keptTopics = new LinkedHashSet<>();
@@ -82,11 +99,7 @@ final class Interests {
 
     private void offerArchive(TopicState topic, PeerLink child) {
         state.earlyDrops.sendRecords(topic, child);
-        for (StreamState stream : state.archive.offered()) {
-            if (topic.covers(stream.id.topic())) {
-                announcer.offer(stream, child);
-            }
-        }
+        state.archive.offered(topic).forEach(stream -> announcer.offer(stream, child));
     }
 
     private void interrupt(PeerLink child, String topic) {
@@ -99,8 +112,10 @@ final class Interests {
         if (link.refusedTopics.size() < REFUSED_TOPICS_MAX) {
             link.refusedTopics.put(subscriberCount.topic(), subscriberCount);
             anyRefused = true;
-            nextInterruptNanos = Math.min(nextInterruptNanos, state.nowNanos + INTERRUPT_INTERVAL_NANOS);
+        } else {
+            link.hasForgottenRefusals = true;
         }
+        nextInterruptNanos = Math.min(nextInterruptNanos, state.nowNanos + INTERRUPT_INTERVAL_NANOS);
     }
 
     private void keepForOrphans(TopicState topic) {
@@ -116,9 +131,8 @@ final class Interests {
             }
             keptTopics.clear();
         }
-        if (anyRefused && isBelowTopicLimit()) {
-            anyRefused = false;
-            state.links.values().forEach(this::admitRefused);
+        while (anyRefused && state.topicBudget.hasRoomForTopic()) {
+            admitOldestRefused();
         }
         if (state.nowNanos >= nextInterruptNanos) {
             nextInterruptNanos = Long.MAX_VALUE;
@@ -127,32 +141,43 @@ final class Interests {
     }
 
     private void retryOrInterruptRefused(PeerLink link) {
-        admitRefused(link);
-        for (String topic : link.refusedTopics.keySet()) {
-            nextInterruptNanos = state.nowNanos + INTERRUPT_INTERVAL_NANOS;
-            if (link.isChild()) {
+        for (String topic : List.copyOf(link.refusedTopics.keySet())) {
+            if (state.topics.containsKey(topic)) {
+                admitRefused(link, topic);
+            } else if (link.isChild() && !link.hasForgottenRefusals) {
                 interrupt(link, topic);
             }
+        }
+        if (link.isChild() && link.hasForgottenRefusals) {
+            state.send(
+                    link,
+                    new RecoveryMessage.Interrupted(Optional.empty(), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));
+        }
+        if (link.hasRefusedTopics()) {
+            nextInterruptNanos = state.nowNanos + INTERRUPT_INTERVAL_NANOS;
         }
     }
 
     long nextWakeNanos() {
-        return nextInterruptNanos;
+        return unsettledTopics.isEmpty() ? nextInterruptNanos : Math.min(nextInterruptNanos, sliceEndNanos);
     }
 
-    private boolean isBelowTopicLimit() {
-        return state.topics.size() < state.settings.topicLimit();
+    /** Admits one refused topic, on all links that have requested it. */
+    private void admitOldestRefused() {
+        Optional<String> topic = state.links.values().stream()
+                .filter(link -> !link.refusedTopics.isEmpty())
+                .findFirst()
+                .map(link -> link.refusedTopics.firstEntry().getKey());
+        anyRefused = topic.isPresent();
+        topic.ifPresent(name -> state.links.values().forEach(link -> admitRefused(link, name)));
     }
 
-    private void admitRefused(PeerLink link) {
-        for (SubscriberCount subscriberCount : List.copyOf(link.refusedTopics.values())) {
-            if (!isBelowTopicLimit() && !state.topics.containsKey(subscriberCount.topic())) {
-                anyRefused = true;
-            } else if (link.isChild()) {
-                childRequestReceived(link, subscriberCount, false);
-            } else {
-                parentInterestsReceived(link, List.of(new TopicInterest(subscriberCount.topic(), true)));
-            }
+    private void admitRefused(PeerLink link, String topic) {
+        SubscriberCount request = link.refusedTopics.get(topic);
+        if (request != null && link.isChild()) {
+            childRequestReceived(link, request, false);
+        } else if (request != null) {
+            parentInterestsReceived(link, List.of(new TopicInterest(topic, true)));
         }
     }
 
@@ -203,7 +228,8 @@ final class Interests {
 
     void linkOpened(PeerLink link) {
         if (link.isChild()) {
-            state.topics.values().forEach(state::touch);
+            state.topics.values().stream().limit(ADVANCE_REQUESTS_MAX).forEach(state::touch);
+            state.streams.values().forEach(stream -> state.touch(stream.topic));
         }
     }
 
@@ -233,13 +259,21 @@ final class Interests {
         }
     }
 
-    /** Sends neighbours the updates for the topics that have changed, and removes unused topics. */
+    /** Sends neighbours the updates for the topics that have changed, and removes unused topics. May leave work for {@link #nextWakeNanos}. */
     void settle() {
-        if (state.touchedTopics.isEmpty()) {
+        while (!state.touchedTopics.isEmpty()) {
+            unsettledTopics.add(state.touchedTopics.removeFirst());
+        }
+        if (unsettledTopics.isEmpty()) {
             return;
         }
+        if (state.nowNanos >= sliceEndNanos) {
+            sliceEndNanos = state.nowNanos + SLICE_NANOS;
+            topicsLeftInSlice = TOPICS_PER_SLICE;
+        }
         TreeMap<Integer, List<TopicInterest>> updatesByLink = new TreeMap<>();
-        for (String name : state.touchedTopics) {
+        for (; topicsLeftInSlice > 0 && !unsettledTopics.isEmpty(); topicsLeftInSlice--) {
+            String name = unsettledTopics.removeFirst();
             TopicState topic = state.topics.get(name);
             if (topic == null) {
                 continue;
@@ -257,16 +291,19 @@ final class Interests {
             }
             if (topic.isUnused()) {
                 state.topics.remove(name);
+                state.topicBudget.count(topic, -1);
                 state.patterns.remove(topic);
             }
         }
-        state.touchedTopics.clear();
+
         updatesByLink.forEach(this::sendInterests);
     }
 
     private void updateInterest(
             TopicState topic, PeerLink child, SortedMap<Integer, List<TopicInterest>> updatesByLink) {
-        boolean wanted = topic.isWantedBesides(child.number);
+        int otherRequests = child.requestedTopics.size() - (child.requestedTopics.contains(topic.name) ? 1 : 0);
+        boolean wanted = topic.isWantedBesides(child.number)
+                && (!topic.streams.isEmpty() || otherRequests < ADVANCE_REQUESTS_MAX);
         boolean changed = wanted ? child.requestedTopics.add(topic.name) : child.requestedTopics.remove(topic.name);
         if (changed) {
             updatesByLink

@@ -2,7 +2,9 @@ package dev.banyan.overlay.engine.live.core;
 
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -27,6 +29,7 @@ public final class LiveCore {
     final LiveRoster roster;
     private final LiveReports reports;
     private final Receipts receipts;
+    private final Publishers publishers;
     final StreamEndings endings;
     private final RootTasks rootTasks;
     private final SlowReaderDetector slowReaderDetector;
@@ -60,6 +63,7 @@ public final class LiveCore {
         this.upstreams = new Upstreams(state, retention, subscribers);
         this.interests = new Interests(state, announcer, subscribers);
         this.receipts = new Receipts(state);
+        this.publishers = new Publishers(state, subscribers, announcer, receipts);
         this.endings = new StreamEndings(state, reports, receipts, subscribers, announcer, fetches);
         this.rootTasks = new RootTasks(state, roster, reports, announcer, endings, receipts, absences);
         this.neighbours = new Neighbours(state, interests, upstreams, roster, reports, rootTasks);
@@ -191,12 +195,20 @@ public final class LiveCore {
         return finishInput();
     }
 
+    /** Sets the name of a member that runs Banyan 0.3.0. While there is one, local applications have that release's limits. */
+    public List<LiveEffect> olderMemberChanged(long nowNanos, Optional<String> name) {
+        beginInput(nowNanos);
+        state.olderMember = name;
+        return finishInput();
+    }
+
     /** Closes the local publishers, and starts leaving the group. */
     public List<LiveEffect> leave(long nowNanos) {
         beginInput(nowNanos);
         for (StreamState stream : List.copyOf(state.streams.values())) {
             endings.endLocalStream(stream);
         }
+        publishers.leave();
         absences.leave();
         if (state.parent != null) {
             state.send(state.parent, new LiveFrame.Leaving(state.self));
@@ -218,22 +230,10 @@ public final class LiveCore {
 
     // ---- publishers
 
-    /** Opens a local publisher. Answered by {@link LiveEffect.RaisePublishLimit} or {@link LiveEffect.PublisherFailed}. */
+    /** Opens a local publisher. Answered, possibly later, by {@link LiveEffect.RaisePublishLimit} or {@link LiveEffect.PublisherFailed}. */
     public List<LiveEffect> publisherOpened(long nowNanos, StreamId id) {
         beginInput(nowNanos);
-        TopicState topic = state.admitStream(id, true);
-        if (topic == null) {
-            state.emit(new LiveEffect.PublisherFailed(
-                    id, "this node has reached its stream limit (banyan.live.stream-limit)"));
-        } else {
-            StreamState stream = new StreamState(id, topic, true);
-            state.add(stream);
-            stream.restartLog(StreamPosition.START);
-            state.memory.logOpened();
-            subscribers.streamBegan(stream);
-            announcer.announceToNeighbours(stream);
-            state.touch(stream);
-        }
+        publishers.open(id);
         return finishInput();
     }
 
@@ -263,6 +263,7 @@ public final class LiveCore {
     /** Closes a local publisher. The stream ends after its last complete message. */
     public List<LiveEffect> publisherClosed(long nowNanos, StreamId id) {
         beginInput(nowNanos);
+        publishers.cancel(id);
         StreamState stream = state.streams.get(id);
         if (stream != null) {
             endings.endLocalStream(stream);
@@ -273,11 +274,7 @@ public final class LiveCore {
     /** Requests a {@link LiveEffect.ReceiptReady} for message {@code number}, which ends at the offset {@code end}. */
     public List<LiveEffect> receiptRequested(long nowNanos, StreamId id, long number, long end) {
         beginInput(nowNanos);
-        receipts.onRequested(id, number, end);
-        StreamState stream = state.streams.get(id);
-        if (stream != null) {
-            announcer.acknowledgementAwaited(stream, end);
-        }
+        publishers.requestReceipt(id, number, end);
         return finishInput();
     }
 
@@ -383,6 +380,7 @@ public final class LiveCore {
                 next,
                 Math.min(absences.nextWakeNanos(), Math.min(roster.staleCounts.nextWakeNanos(), earliestLeaveNanos)));
         next = Math.min(next, Math.min(interests.nextWakeNanos(), subscribers.lingeringCounts.nextWakeNanos()));
+        next = Math.min(next, publishers.nextWakeNanos());
         return Math.min(Math.min(next, state.earliestTimerNanos), state.memory.nextWakeNanos());
     }
 
@@ -405,6 +403,11 @@ public final class LiveCore {
     /** Whether this node has no path to the root, or the root still expects a disconnected member to return. */
     public boolean isTreeIncomplete() {
         return state.treeIncomplete;
+    }
+
+    /** Returns the name from the last {@link #olderMemberChanged}. */
+    public Optional<String> olderMember() {
+        return state.olderMember;
     }
 
     /** Returns the current resource usage and the counters. */
@@ -431,6 +434,7 @@ public final class LiveCore {
         return state.topics.values().stream()
                 .filter(topic -> !topic.isPattern())
                 .map(TopicStatistics::of)
+                .sorted(Comparator.comparing(TopicStatistics::topic))
                 .toList();
     }
 
@@ -485,6 +489,7 @@ public final class LiveCore {
             settleTopics();
             settleStreams();
             endings.tick();
+            publishers.tick();
             subscribers.lingeringCounts.tick();
             interests.tick();
         } while (state.hasTouchedStreamsOrCatchUp() || !state.touchedTopics.isEmpty());
@@ -508,8 +513,8 @@ public final class LiveCore {
     private void settleTopics() {
         if (!state.touchedTopics.isEmpty()) {
             state.touchedTopics.forEach(reports::changed);
-            interests.settle();
         }
+        interests.settle();
     }
 
     private void runDueTimers() {
@@ -550,6 +555,7 @@ public final class LiveCore {
         if (endings.prepareToArchive(stream)) {
             archivedOwnStreamAsRoot |= stream.local && state.isRoot;
             endings.archive(stream);
+            publishers.slotFreed();
             state.streamsWithTimer.remove(stream);
             return;
         }

@@ -21,8 +21,8 @@ public sealed interface LiveEffect {
     /** Releases received bytes without using them. */
     record Drop(long handle, DropReason reason) implements LiveEffect {}
 
-    /** Creates an empty log that starts at a message boundary, replacing any existing log of the stream. */
-    record RestartLog(StreamId stream, StreamPosition at) implements LiveEffect {}
+    /** Replaces the stream's log, if any, with an empty one that starts at {@code offset}, at or before a message boundary. */
+    record RestartLog(StreamId stream, long offset, StreamPosition firstBoundary) implements LiveEffect {}
 
     /** Releases the bytes of the log below an offset. */
     record Release(StreamId stream, long below) implements LiveEffect {}

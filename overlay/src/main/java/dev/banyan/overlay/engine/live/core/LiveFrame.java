@@ -39,6 +39,12 @@ public sealed interface LiveFrame {
     }
 
     /**
+     * Directly precedes the stream's {@link StreamAnnounced} or {@link Positions} if the sender's log starts at {@code offset}, before its
+     * first known message boundary. A recipient in the middle of a large message can then continue from the sender.
+     */
+    record LogStart(StreamId stream, long offset) implements LiveFrame {}
+
+    /**
      * Grants the recipient credit to send a stream from {@code from} up to {@code until}. Later grants only extend the
      * credit: {@code from} applies only to the first grant, and to the first after a {@link Revoke}.
      *
@@ -66,7 +72,7 @@ public sealed interface LiveFrame {
 
     /**
      * From parent to child: whether any member outside the child's subtree wants these topics. Only changes are sent; a
-     * topic is initially not wanted.
+     * topic is initially not wanted. Among many topics, those without streams may be omitted.
      */
     record Interest(List<TopicInterest> interests) implements LiveFrame {
         public Interest {
@@ -101,7 +107,7 @@ public sealed interface LiveFrame {
                         case OLDER_VERSION ->
                             "runs an older version of Banyan without wildcard subscriptions; upgrade it, or subscribe to each topic by name";
                         case TOPIC_LIMIT ->
-                            "has reached its limit of topics and patterns; raise banyan.live.topic-limit there";
+                            "has reached its limit of topics and patterns; raise banyan.live.topic-limit or topic-memory there, as its log advises";
                     };
         }
     }

@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -40,8 +38,8 @@ final class LiveReports {
     private final LiveRoster roster;
     private final Announcer announcer;
     private final LinkedHashSet<StreamState> changedStreams = new LinkedHashSet<>();
-    private final TreeSet<String> changedTopics = new TreeSet<>();
-    private final TreeMap<String, SubscriberCount> reportedCounts = new TreeMap<>();
+    private final LinkedHashSet<String> changedTopics = new LinkedHashSet<>();
+    private final LinkedHashMap<String, SubscriberCount> reportedCounts = new LinkedHashMap<>();
     private final LinkedHashMap<StreamState, Extent> reportedExtents = new LinkedHashMap<>();
     private final List<Departed> pendingDepartures = new ArrayList<>();
     /**
@@ -108,8 +106,10 @@ final class LiveReports {
     /** Handles a parent's confirmation that it has announced all streams of a requested topic or pattern. */
     void topicConfirmed(PeerLink parent, String name) {
         state.anyTopicEverConfirmed = true;
-        if (reportedCounts.containsKey(name)) {
-            parent.confirmedTopics.add(name);
+        SubscriberCount reported = reportedCounts.get(name);
+        if (reported != null) {
+            // Keep the existing string rather than the frame's copy.
+            parent.confirmedTopics.add(reported.topic());
             changed(name);
         }
         TopicState topic = state.topics.get(name);
@@ -470,7 +470,9 @@ final class LiveReports {
 
     private List<SubscriberCount> takeTopics(PeerLink parent) {
         List<SubscriberCount> topics = new ArrayList<>();
-        for (String name : changedTopics) {
+        // Clearing the set instead would take time in proportion to its largest size ever.
+        while (!changedTopics.isEmpty()) {
+            String name = changedTopics.removeFirst();
             TopicState topic = state.topics.get(name);
             SubscriberCount none = new SubscriberCount(name, 0, false);
             SubscriberCount current = topic == null ? none : topic.subscriberCount();
@@ -500,7 +502,7 @@ final class LiveReports {
                 }
             }
         }
-        changedTopics.clear();
+
         return topics;
     }
 

@@ -3,6 +3,7 @@ package dev.banyan.overlay.engine.live.core;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /**
  * The settings of live (publish/subscribe) streams at one node, from {@code banyan.live}.
@@ -13,9 +14,10 @@ import java.time.Duration;
  * @param minimumWindowBytes the bytes that every stream may keep even if memory is short; 4 KiB..1 MiB
  * @param replayBytes the additional bytes of a stream that are kept for late members and subscribers; 0..1 GiB
  * @param memoryBytes the maximum bytes of all streams; at least {@code 2 * streamLimit * minimumWindowBytes}
- * @param streamLimit the maximum number of streams; 1..100000
- * @param topicLimit the maximum number of topics; 1..100000
- * @param subscriptionLimit the maximum number of local subscriptions; 1..100000
+ * @param streamLimit the maximum number of this node's open streams; 1..100000
+ * @param topicMemoryBytes the maximum estimated heap of topics and local subscriptions; at least 1 MiB
+ * @param topicLimit the maximum number of topics, 1..100000; empty if {@code topicMemoryBytes} bounds them
+ * @param subscriptionLimit likewise, for local subscriptions
  * @param receiptLimit the maximum number of acknowledgements that one publisher may await; 1..1000000
  * @param rosterLimit the maximum number of members that a node tracks in its subtree; positive
  * @param departedLimit the maximum number of departed members that are remembered; 1..10000
@@ -49,8 +51,9 @@ public record LiveSettings(
         long replayBytes,
         long memoryBytes,
         int streamLimit,
-        int topicLimit,
-        int subscriptionLimit,
+        long topicMemoryBytes,
+        OptionalInt topicLimit,
+        OptionalInt subscriptionLimit,
         int receiptLimit,
         int rosterLimit,
         int departedLimit,
@@ -75,6 +78,7 @@ public record LiveSettings(
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;
 
+    private static final int SLOTS_PER_OPEN_STREAM = 4;
     private static final Duration TOMBSTONE_KEEP = Duration.ofHours(24);
     private static final Duration END_SETTLE = Duration.ofSeconds(1);
     private static final Duration POSITION_INTERVAL = Duration.ofMillis(100);
@@ -109,8 +113,9 @@ public record LiveSettings(
                 live.bytesBetween(0, GIB, "replay"),
                 live.bytesBetween(minimumMemoryBytes(live), Long.MAX_VALUE / 2, "memory"),
                 streamLimit(live),
-                live.intBetween(1, 100_000, "topic-limit"),
-                live.intBetween(1, 100_000, "subscription-limit"),
+                live.bytesBetween(MIB, Long.MAX_VALUE / 2, "topic-memory"),
+                countLimit(live, "topic-limit"),
+                countLimit(live, "subscription-limit"),
                 live.intBetween(1, 1_000_000, "receipt-limit"),
                 live.intBetween(1, Integer.MAX_VALUE, "roster-limit", 100_000),
                 live.intBetween(1, 10_000, "departed-limit", 256),
@@ -143,8 +148,21 @@ public record LiveSettings(
         return live.intBetween(1, 100_000, "stream-limit");
     }
 
+    private static OptionalInt countLimit(Section live, String key) {
+        return live.text(key).equals("auto") ? OptionalInt.empty() : OptionalInt.of(live.intBetween(1, 100_000, key));
+    }
+
     private static long minimumWindow(Section live) {
         return live.bytesBetween(4 * KIB, MIB, "minimum-window", 16 * KIB);
+    }
+
+    /**
+     * Returns the size of the stream table, which also holds ended streams. The slots beyond {@link #streamLimit} take
+     * their minimum windows from at most half of the shared memory.
+     */
+    int streamSlots() {
+        return (int) Math.min(
+                (long) SLOTS_PER_OPEN_STREAM * streamLimit, streamLimit + sharedBytes() / 2 / minimumWindowBytes);
     }
 
     /** Returns the memory, in bytes, that all streams share beyond their minimum windows. */

@@ -9,19 +9,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The state that the components of one {@link LiveCore} share, with the effects of the current input. */
 final class LiveState {
     /** The time of an event that has not happened. Unlike {@code TreeProtocol.NEVER}, it precedes all other times. */
     static final long NEVER = Long.MIN_VALUE;
-
-    /**
-     * The last {@code 1 / RESERVE_DIVISOR} of the stream table is reserved. A topic whose ended streams already fill more than
-     * half of the table may not use that part for new streams from this node or its children.
-     */
-    private static final int RESERVE_DIVISOR = 4;
 
     static final class Counters {
         long duplicateBytes;
@@ -41,7 +34,13 @@ final class LiveState {
     final LinkedHashMap<Integer, PeerLink> links = new LinkedHashMap<>();
 
     /** Topics by name, and patterns by {@link TopicFilter#key}. */
-    final TreeMap<String, TopicState> topics = new TreeMap<>();
+    final LinkedHashMap<String, TopicState> topics = new LinkedHashMap<>();
+
+    final TopicBudget topicBudget = new TopicBudget(this);
+    final StreamSlots slots = new StreamSlots(this);
+
+    /** The name of a member that runs Banyan 0.3.0, if there is any. */
+    Optional<String> olderMember = Optional.empty();
 
     final Patterns patterns = new Patterns(this);
     /** The stream table. Maps of streams on the data path are not sorted, because comparing stream IDs is slow. */
@@ -55,7 +54,7 @@ final class LiveState {
 
     final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
     private final ArrayDeque<StreamState> touchedStreams = new ArrayDeque<>();
-    final TreeSet<String> touchedTopics = new TreeSet<>();
+    final LinkedHashSet<String> touchedTopics = new LinkedHashSet<>();
 
     final Counters counters = new Counters();
     /** The link to the current parent; null if there is none. */
@@ -157,6 +156,16 @@ final class LiveState {
         return topic.isPresent() ? patterns.covering(topic.get()) : topics.values();
     }
 
+    /** Returns the local subscriptions that cover the named topic, or all of them if no name is given. */
+    Collection<SubscriptionState> subscriptionsCovering(Optional<String> name) {
+        if (name.isEmpty()) {
+            return subscriptions.values();
+        }
+        return patterns.covering(name.get()).stream()
+                .flatMap(topic -> topic.subscriptions.values().stream().filter(own -> own.topic == topic))
+                .toList();
+    }
+
     boolean isOpen(PeerLink link) {
         return links.containsKey(link.number);
     }
@@ -229,43 +238,27 @@ final class LiveState {
     }
 
     /**
-     * Checks that there is room for a stream, which the caller then passes to {@link #add}.
+     * Checks that there is room for a neighbour's stream, which the caller then passes to {@link #add}.
      *
-     * @param fromBelow whether the stream comes from this node or a child, so that its publisher can be made to wait.
-     *     Only then does {@link #RESERVE_DIVISOR} apply.
      * @return the stream's topic, created if necessary; null, after reporting the limit, if there is no room
      */
     @Nullable
-    TopicState admitStream(StreamId id, boolean fromBelow) {
-        if (streams.size() >= settings.streamLimit() || (fromBelow && crowdsOutOthers(id.topic()))) {
+    TopicState admitStream(StreamId id, boolean fromChild) {
+        if (!slots.hasSlot(id, fromChild)) {
             reportLimitReached("stream " + id, "stream-limit");
             return null;
         }
         return getOrCreateTopic(id.topic());
     }
 
-    /**
-     * Whether a new stream of the topic must be refused to leave room for other topics; see {@link #RESERVE_DIVISOR}. Ended
-     * streams accumulate in the table when a slow subscriber with the policy {@link SlowPolicy#BLOCK} has not read
-     * them. Ended streams that are waiting for disconnected members do not count against the topic.
-     */
-    private boolean crowdsOutOthers(String name) {
-        int limit = settings.streamLimit();
-        TopicState topic = topics.get(name);
-        return topic != null
-                && streams.size() >= limit - limit / RESERVE_DIVISOR
-                && topic.streams.values().stream()
-                                .filter(stream -> stream.isEnded() && !stream.frozen)
-                                .count()
-                        > limit / 2;
-    }
-
     void add(StreamState stream) {
         if (stream.topic.streams.isEmpty()) {
             patterns.firstStreamAdded(stream.topic);
+            touch(stream.topic);
         }
         streams.put(stream.id, stream);
         stream.topic.streams.put(stream.id, stream);
+        slots.count(stream, 1);
     }
 
     /**
@@ -274,15 +267,17 @@ final class LiveState {
      */
     @Nullable
     TopicState getOrCreateTopic(String name) {
+        return topicBudget.refuseTopic(name) == null ? topic(name) : null;
+    }
+
+    /** Like {@link #getOrCreateTopic}, for a caller that has consulted the {@link TopicBudget}. */
+    TopicState topic(String name) {
         TopicState known = topics.get(name);
-        if (known == null && topics.size() >= settings.topicLimit()) {
-            reportLimitReached("topic " + TopicFilter.display(name), "topic-limit");
-            return null;
-        }
         if (known == null) {
             known = new TopicState(name);
             known.knowsAllStreams = isRoot;
             topics.put(name, known);
+            topicBudget.count(known, 1);
             if (known.isPattern()) {
                 patterns.add(known);
             }

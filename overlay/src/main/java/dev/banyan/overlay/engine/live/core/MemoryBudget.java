@@ -3,7 +3,8 @@ package dev.banyan.overlay.engine.live.core;
 /**
  * Divides a node's memory among its streams. Every open stream is guaranteed {@code banyan.live.minimum-window} bytes,
  * so streams keep moving even between two nodes whose memory is full. The rest, the shared memory, is allocated on
- * demand, up to an equal share per stream.
+ * demand, up to an equal share per stream. Logs beyond {@code banyan.live.stream-limit} take their minimum from the
+ * shared memory; if that is in use, the total exceeds the budget until other streams have released bytes.
  */
 final class MemoryBudget {
     private final LiveSettings settings;
@@ -54,7 +55,12 @@ final class MemoryBudget {
 
     /** Returns the maximum memory of one stream: the minimum window plus an equal share of the rest. */
     long bytesPerStreamMax() {
-        return settings.minimumWindowBytes() + sharedBytes / Math.max(1, openLogCount);
+        return settings.minimumWindowBytes() + unreservedBytes() / Math.clamp(openLogCount, 1, settings.streamLimit());
+    }
+
+    /** Returns the shared memory that the minimum windows of additional logs leave. */
+    long unreservedBytes() {
+        return sharedBytes - Math.max(0, openLogCount - settings.streamLimit()) * settings.minimumWindowBytes();
     }
 
     /** Returns the highest offset up to which memory allows the stream's log to grow without freeing older bytes. */
@@ -63,7 +69,7 @@ final class MemoryBudget {
     }
 
     long freeBytes() {
-        return Math.max(0, sharedBytes - usedBytes - pinnedBytes);
+        return Math.max(0, unreservedBytes() - usedBytes - pinnedBytes);
     }
 
     /**

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * pass a whole data frame at once.
  */
 abstract class Outlet {
-    private final ArrayDeque<Cursor> queue = new ArrayDeque<>();
+    private final ArrayDeque<Cursor> queue = new ArrayDeque<>(0);
     /** Whether this outlet is queued in {@link LiveState#readyOutlets} for {@link #transferQueued}. */
     private boolean scheduled;
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class Patterns {
     private final LiveState state;
 
-    /** The known patterns. They are also in {@link LiveState#topics}, so the topic limit bounds their number. */
+    /** The known patterns. They are also in {@link LiveState#topics}, and {@link TopicBudget} bounds their number. */
     private final LinkedHashSet<TopicState> known = new LinkedHashSet<>();
 
     Patterns(LiveState state) {
@@ -31,11 +31,14 @@ final class Patterns {
 
     void add(TopicState pattern) {
         known.add(pattern);
-        for (TopicState topic : state.topics.values()) {
-            if (!topic.streams.isEmpty()) {
-                linkIfMatching(pattern, topic);
-            }
-        }
+        state.streams.values().stream()
+                .map(stream -> stream.topic)
+                .distinct()
+                .forEach(topic -> linkIfMatching(pattern, topic));
+    }
+
+    int size() {
+        return known.size();
     }
 
     void remove(TopicState pattern) {

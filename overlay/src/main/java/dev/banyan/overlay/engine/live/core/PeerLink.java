@@ -5,7 +5,6 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Objects;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** A tree link to a neighbour, the peer, with one {@link Channel} for the state of each stream on the link. */
@@ -16,9 +15,9 @@ final class PeerLink extends Outlet {
 
     final LinkedHashMap<StreamId, Channel> channels = new LinkedHashMap<>();
     /** The topics that this node has asked this child to send up, for itself or for another neighbour. */
-    final TreeSet<String> requestedTopics = new TreeSet<>();
+    final LinkedHashSet<String> requestedTopics = new LinkedHashSet<>();
     /** The topics and patterns whose request on this link is confirmed; towards a parent, also refused patterns. */
-    final TreeSet<String> confirmedTopics = new TreeSet<>();
+    final LinkedHashSet<String> confirmedTopics = new LinkedHashSet<>();
     /**
      * The channels that need a position update at once. Those in {@link #batchedPositions} wait for {@link #positionsDueNanos}.
      */
@@ -44,6 +43,9 @@ final class PeerLink extends Outlet {
     /** Whether the child is leaving the group permanently. */
     boolean leaving;
 
+    /** The previous frame, if it was a {@link LiveFrame.LogStart}. */
+    LiveFrame.@Nullable LogStart pendingLogStart;
+
     /** Whether the peer has sent a {@link RecoveryMessage}, which shows that its version supports these messages. */
     boolean supportsRecovery;
 
@@ -63,6 +65,9 @@ final class PeerLink extends Outlet {
 
     /** The topics that the peer has requested and for which this node has no room yet. */
     final LinkedHashMap<String, SubscriberCount> refusedTopics = new LinkedHashMap<>();
+
+    /** Whether {@link #refusedTopics} has overflowed, so that any topic of the child may be unserved. */
+    boolean hasForgottenRefusals;
 
     /** The refused subscriptions that the child end of this link has reported; {@link Refusals} bounds their number. */
     final LinkedHashSet<Refusals.Refusal> reportedRefusals = new LinkedHashSet<>();
@@ -85,6 +90,10 @@ final class PeerLink extends Outlet {
 
     boolean isChild() {
         return role == LinkRole.CHILD;
+    }
+
+    boolean hasRefusedTopics() {
+        return hasForgottenRefusals || !refusedTopics.isEmpty();
     }
 
     Channel getOrCreateChannel(StreamState stream) {

@@ -75,12 +75,8 @@ final class Receipts {
         this.state = state;
     }
 
-    void onRequested(StreamId id, long messageNumber, long endOffset) {
-        StreamState stream = state.streams.get(id);
-        if (stream == null || !stream.local) {
-            state.emit(new LiveEffect.PublisherFailed(id, "the publisher is not open on this node"));
-            return;
-        }
+    void onRequested(StreamState stream, long messageNumber, long endOffset) {
+        StreamId id = stream.id;
         Deque<PendingReceipt> queue = waiting.computeIfAbsent(id, _ -> new ArrayDeque<>());
         if (queue.size() >= state.settings.receiptLimit()) {
             state.reportLimitReached("acknowledgement of message " + messageNumber + " of " + id, "receipt-limit");
@@ -186,6 +182,11 @@ final class Receipts {
             reportedSubscriberCounts.put(stream.id, stream.subscriberCount);
             state.emit(new LiveEffect.SubscriberCountChanged(stream.id, stream.subscriberCount));
         }
+    }
+
+    /** Drops the receipts of a publisher that has failed before its stream started. */
+    void forget(StreamId id) {
+        waiting.remove(id);
     }
 
     /** Completes the receipts that the stream's final low watermark covers. If others remain, fails the publisher. */

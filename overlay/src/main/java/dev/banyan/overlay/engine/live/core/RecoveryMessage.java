@@ -117,7 +117,7 @@ public sealed interface RecoveryMessage {
 
     /**
      * Towards the root: a member may be subscribed to a topic that one of its ancestors has refused, because the
-     * ancestor has reached {@code banyan.live.topic-limit}.
+     * ancestor has no room for more topics.
      *
      * @param on true to report the refusal, false to withdraw it; closing the link also withdraws it
      */

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * Tracks the refusals in this node's subtree. A refusal states that a member may be subscribed to a topic that one of
- * its ancestors has refused because that ancestor has reached {@code banyan.live.topic-limit}.
+ * its ancestors has refused because that ancestor has reached its {@link TopicBudget}.
  *
  * <p>The root never learns of such a subscription, so each node reports the refusals to its parent instead. The topic's
  * acknowledgements then list the member as demoted. If there are more than {@link #REFUSALS_MAX} refusals, each member
@@ -106,7 +106,7 @@ final class Refusals {
     private Set<Refusal> collect(boolean collapseTopics, int max) {
         Set<Refusal> found = new LinkedHashSet<>();
         for (PeerLink link : state.links.values()) {
-            if (link.isChild() && !(link.reportedRefusals.isEmpty() && link.refusedTopics.isEmpty())) {
+            if (link.isChild() && (!link.reportedRefusals.isEmpty() || link.hasRefusedTopics())) {
                 refusalsBelow(link, collapseTopics)
                         .takeWhile(_ -> found.size() < max)
                         .forEach(found::add);
@@ -120,8 +120,9 @@ final class Refusals {
      * that this node refuses yields a refusal for every member of that subtree.
      */
     private Stream<Refusal> refusalsBelow(PeerLink child, boolean collapseTopics) {
-        List<NodeId> members = child.refusedTopics.isEmpty() ? List.of() : roster.subtreeOf(child.peer);
-        Collection<String> topics = collapseTopics ? List.of(ANY_TOPIC) : child.refusedTopics.keySet();
+        List<NodeId> members = child.hasRefusedTopics() ? roster.subtreeOf(child.peer) : List.of();
+        Collection<String> topics =
+                collapseTopics || child.hasForgottenRefusals ? List.of(ANY_TOPIC) : child.refusedTopics.keySet();
         return Stream.concat(
                 child.reportedRefusals.stream()
                         .map(reported -> collapseTopics ? new Refusal(ANY_TOPIC, reported.member()) : reported),

@@ -38,6 +38,8 @@ final class StreamEndings {
     void endLocalStream(StreamState stream) {
         if (stream.local && !stream.isEnded()) {
             end(stream, stream.lastBoundary, EndCause.CLOSED, null);
+            stream.creditEnd = stream.logEnd;
+            state.memory.recomputeUsage(stream);
         }
     }
 
@@ -93,7 +95,9 @@ final class StreamEndings {
     }
 
     private void end(StreamState stream, StreamPosition last, EndCause cause, @Nullable PeerLink from) {
+        state.slots.count(stream, -1);
         stream.endAt(last, cause);
+        state.slots.count(stream, 1);
         stream.timeline.recordPublishedUpTo(last.number(), state.elapsedNanos());
         stream.channels.forEach(reports::excludeIfRefusing);
         state.touch(stream);
@@ -161,7 +165,9 @@ final class StreamEndings {
     }
 
     private void resume(StreamState stream) {
+        state.slots.count(stream, -1);
         stream.finalOffset = StreamPosition.UNKNOWN;
+        state.slots.count(stream, 1);
         stream.markedForArchiving = false;
         state.touch(stream);
         state.emit(new LiveEffect.StreamResumed(stream.id));
@@ -275,6 +281,7 @@ final class StreamEndings {
     /** Moves a stream to the archive, and queues it for the local subscriptions that still lack messages of it. */
     void archive(StreamState stream) {
         state.streams.remove(stream.id);
+        state.slots.count(stream, -1);
         publisherMissingSince.remove(stream.id);
         stream.topic.streams.remove(stream.id);
         if (stream.topic.streams.isEmpty()) {

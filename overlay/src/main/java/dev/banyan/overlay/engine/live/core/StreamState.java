@@ -346,26 +346,34 @@ final class StreamState {
 
     /** Restarts the log, empty, at a message boundary. */
     void restartLog(StreamPosition at) {
+        restartLog(at.offset(), at);
+    }
+
+    /** Restarts the log, empty, at an offset. The bytes before the boundary {@code first} are only relayed. */
+    void restartLog(long offset, StreamPosition first) {
         hasLog = true;
-        firstBoundary = at;
-        lastBoundary = at;
-        logStart = at.offset();
-        logEnd = at.offset();
+        firstBoundary = first;
+        lastBoundary = offset < first.offset() ? StreamPosition.START : first;
+        logStart = offset;
+        logEnd = offset;
         intervalStartOffset = logEnd;
         creditEnd = Math.max(creditEnd, logEnd);
-        nextMessageEnd = StreamPosition.UNKNOWN;
+        nextMessageEnd = offset < first.offset() ? first.offset() : StreamPosition.UNKNOWN;
         appending = false;
         sampledBoundaries.clear();
     }
 
     void appended(StreamPosition boundary, long nextEnd, long boundarySpacingBytes) {
+        appending = false;
+        if (logEnd < firstBoundary.offset()) {
+            return;
+        }
         if (boundary.offset() > logEnd || boundary.offset() < lastBoundary.offset()) {
             throw new IllegalStateException(id + ": invalid message boundary at " + boundary + " after " + lastBoundary
                     + " in a log that ends at " + logEnd);
         }
         lastBoundary = boundary;
         nextMessageEnd = nextEnd;
-        appending = false;
         long newest = sampledBoundaries.isEmpty()
                 ? firstBoundary.offset()
                 : sampledBoundaries.getLast().offset();

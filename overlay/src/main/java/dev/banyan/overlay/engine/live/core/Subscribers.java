@@ -22,22 +22,12 @@ final class Subscribers {
 
     void subscribe(
             long subscriptionNumber, String name, StartAt start, SlowPolicy policy, Predicate<StreamId> rejectsStream) {
-        if (state.subscriptions.size() >= state.settings.subscriptionLimit()) {
-            state.reportLimitReached("subscription to " + TopicFilter.display(name), "subscription-limit");
-            fail(
-                    subscriptionNumber,
-                    "this node has reached its limit of " + state.settings.subscriptionLimit()
-                            + " subscriptions (banyan.live.subscription-limit)");
+        String refusal = state.topicBudget.refuseSubscription(name);
+        if (refusal != null) {
+            fail(subscriptionNumber, refusal);
             return;
         }
-        TopicState topic = state.getOrCreateTopic(name);
-        if (topic == null) {
-            fail(
-                    subscriptionNumber,
-                    "this node has reached its limit of " + state.settings.topicLimit()
-                            + " topics (banyan.live.topic-limit)");
-            return;
-        }
+        TopicState topic = state.topic(name);
         SubscriptionState subscription = new SubscriptionState(state, subscriptionNumber, topic, start, policy);
         subscription.rejectsStream = rejectsStream;
         state.subscriptions.put(subscription.number, subscription);
@@ -47,11 +37,7 @@ final class Subscribers {
             attach(subscription, covered);
         }
         if (!start.isLatest()) {
-            for (StreamState stream : state.archive.offered()) {
-                if (topic.covers(stream.id.topic())) {
-                    queueArchived(subscription, stream);
-                }
-            }
+            state.archive.offered(topic).forEach(stream -> queueArchived(subscription, stream));
         }
     }
 

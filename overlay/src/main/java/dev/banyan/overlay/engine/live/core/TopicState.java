@@ -23,9 +23,12 @@ final class TopicState {
     final List<TopicState> patterns = new ArrayList<>(0);
 
     /** For a pattern, the matching topics that have streams. */
-    final LinkedHashSet<TopicState> matchingTopics = new LinkedHashSet<>();
+    final Collection<TopicState> matchingTopics;
 
     final TreeMap<StreamId, StreamState> streams = new TreeMap<>();
+
+    /** The number of {@link #streams} that have ended. */
+    int endedStreamCount;
 
     /** The local subscriptions by number, including those to the matching {@link #patterns}. */
     final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
@@ -48,6 +51,7 @@ final class TopicState {
     TopicState(String name) {
         this.name = name;
         this.filter = TopicFilter.ofKey(name);
+        this.matchingTopics = filter == null ? List.of() : new LinkedHashSet<>();
     }
 
     boolean isPattern() {

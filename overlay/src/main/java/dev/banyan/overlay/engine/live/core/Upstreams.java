@@ -29,10 +29,7 @@ final class Upstreams {
             return;
         }
         Channel current = stream.upstream;
-        if (current != null
-                && canBeUpstream(current)
-                && !isIdle(current)
-                && current.peerFirstBoundary.offset() <= stream.logEnd) {
+        if (current != null && canBeUpstream(current) && !isIdle(current) && current.peerLogStart <= stream.logEnd) {
             return;
         }
         Channel best = bestCandidate(stream);
@@ -45,7 +42,7 @@ final class Upstreams {
             setUpstream(best);
         } else if (best != current && best.peerLogEnd > stream.logEnd && isIdle(current)) {
             setUpstream(best);
-        } else if (current.peerFirstBoundary.offset() > stream.logEnd) {
+        } else if (current.peerLogStart > stream.logEnd) {
             setUpstream(best);
         }
     }
@@ -61,7 +58,7 @@ final class Upstreams {
         if (!stream.archived
                 && channel == stream.upstream
                 && channel.peerLogEnd > stream.logEnd
-                && channel.peerFirstBoundary.offset() <= stream.logEnd) {
+                && channel.peerLogStart <= stream.logEnd) {
             retention.grant(channel);
         }
     }
@@ -76,7 +73,7 @@ final class Upstreams {
         if (stream.upstream != null) {
             stream.upstream.forgeryCount++;
         }
-        restartLogAt(stream, stream.firstBoundary);
+        restartLogAt(stream, stream.firstBoundary.offset(), stream.firstBoundary);
         retention.rewindSubscribers(stream);
         dropUpstream(stream);
         state.touch(stream);
@@ -115,7 +112,7 @@ final class Upstreams {
         return channel.peerAlias > 0
                 && channel.peerLogEnd != Channel.NO_LOG
                 && !channel.link.suspected
-                && (!stream.hasLog || Math.max(channel.peerLogEnd, channel.peerFirstBoundary.offset()) >= stream.logEnd)
+                && (!stream.hasLog || Math.max(channel.peerLogEnd, channel.peerLogStart) >= stream.logEnd)
                 && stream.topic.isWantedBesides(channel.link.number);
     }
 
@@ -172,7 +169,7 @@ final class Upstreams {
         if (stream.hasLog && channel.peerLogEnd <= stream.logEnd) {
             return 0;
         }
-        return !stream.hasLog || channel.peerFirstBoundary.offset() <= stream.logEnd ? 2 : 1;
+        return !stream.hasLog || channel.peerLogStart <= stream.logEnd ? 2 : 1;
     }
 
     private void setUpstream(Channel next) {
@@ -180,8 +177,9 @@ final class Upstreams {
         Channel before = stream.upstream;
         if (!stream.hasLog) {
             createLog(stream, next);
-        } else if (next.peerFirstBoundary.offset() > stream.logEnd) {
-            restartLogAt(stream, next.peerFirstBoundary);
+        } else if (next.peerLogStart > stream.logEnd) {
+            // Skipping to the boundary would advertise an end that the publisher may not have reached yet.
+            restartLogAt(stream, next.peerLogStart, next.peerFirstBoundary);
         }
         stream.upstream = next;
         next.deliveredAsUpstream = false;
@@ -199,21 +197,21 @@ final class Upstreams {
 
     private void createLog(StreamState stream, Channel first) {
         stream.recordKnownMessage(stream.lastBoundary);
-        StreamPosition at = first.peerFirstBoundary;
-        stream.restartLog(at);
+        // Include the rest of a partly released message: a member behind this one may have received its start.
+        stream.restartLog(first.peerLogStart, first.peerFirstBoundary);
         // Credit that was granted before the log was restarted no longer applies.
         stream.creditEnd = stream.logEnd;
         state.memory.logOpened();
         state.memory.recomputeUsage(stream);
-        state.emit(new LiveEffect.RestartLog(stream.id, at));
+        state.emit(new LiveEffect.RestartLog(stream.id, stream.logStart, stream.firstBoundary));
         subscribers.streamBegan(stream);
     }
 
-    private void restartLogAt(StreamState stream, StreamPosition to) {
+    private void restartLogAt(StreamState stream, long offset, StreamPosition first) {
         GapReason reason = stream.demotedByNeighbour ? GapReason.SLOW : GapReason.RELEASED;
-        stream.restartLog(to);
+        stream.restartLog(offset, first);
         state.memory.recomputeUsage(stream);
-        state.emit(new LiveEffect.RestartLog(stream.id, to));
+        state.emit(new LiveEffect.RestartLog(stream.id, offset, first));
         retention.handleOverrunReaders(stream, reason);
     }
 

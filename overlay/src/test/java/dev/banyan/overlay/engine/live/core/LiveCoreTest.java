@@ -456,14 +456,14 @@ class LiveCoreTest extends OneNode {
     void refusesAndTellsWhenThereIsNoRoomForAnotherStream() {
         following();
         List<LiveEffect> effects = List.of();
-        for (int i = 2; i <= 1025; i++) {
+        for (int i = 2; i <= 4097; i++) {
             effects = says(new LiveFrame.StreamAnnounced(
                     i, new StreamId(TOPIC, PEER, i), StreamPosition.START, StreamPosition.START, 0, 0, true));
         }
         assertThat(only(LiveEffect.LimitReached.class, effects))
                 .singleElement()
                 .satisfies(refused -> assertThat(refused.setting()).isEqualTo("stream-limit"));
-        assertThat(only(LiveFrame.Ignored.class, effects)).containsExactly(new LiveFrame.Ignored(1025));
+        assertThat(only(LiveFrame.Ignored.class, effects)).containsExactly(new LiveFrame.Ignored(4097));
     }
 
     @Test
