@@ -179,13 +179,18 @@ final class Absences {
      * messages are already acknowledged, although subscribers that are reached through this node may lack them. In that
      * case, if the stream came from a child, the root must interrupt all subscriptions. If it came from a parent, this
      * node interrupts the topic's subscriptions in its subtree.
+     *
+     * <p>Subscribers cannot tell a long delay from a loss, so refusals that continue until the retry also interrupt them.
      */
     void streamRefused(PeerLink link, LiveFrame.StreamAnnounced stream) {
         if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
             link.refusedStreams.add(stream.stream());
         }
-        if (stream.floor() > 0 && link.isChild()) {
+        boolean hasLasted = link.recordRefusal(state.nowNanos);
+        if ((stream.floor() > 0 || hasLasted) && link.isChild()) {
             requestLoss();
+        } else if (hasLasted) {
+            interruptSubtree();
         } else if (stream.floor() > 0) {
             interrupt(new RecoveryMessage.Interrupted(
                     Optional.empty(), Optional.of(stream.stream().topic()), LiveFrame.Report.HEIGHT_MAX));

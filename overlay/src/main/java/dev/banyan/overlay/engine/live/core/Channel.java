@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of one stream on one link to a neighbour, the peer. */
 final class Channel {
     /** The delay before a stream is announced again to a peer that had no room for it. */
-    private static final long REANNOUNCE_DELAY_NANOS = 10_000_000_000L;
+    static final long REANNOUNCE_DELAY_NANOS = 10_000_000_000L;
     /** The value of {@link #peerLogEnd} or {@link #ownAdvertisedLogEnd} if no log has been advertised. */
     static final long NO_LOG = -1;
 

@@ -43,6 +43,8 @@ final class PeerLink extends Outlet {
     /** Whether the child is leaving the group permanently. */
     boolean leaving;
 
+    private long refusingSinceNanos = LiveState.NEVER;
+
     /** The previous frame, if it was a {@link LiveFrame.LogStart}. */
     LiveFrame.@Nullable LogStart pendingLogStart;
 
@@ -94,6 +96,16 @@ final class PeerLink extends Outlet {
 
     boolean hasRefusedTopics() {
         return hasForgottenRefusals || !refusedTopics.isEmpty();
+    }
+
+    /** Records the refusal of a stream. Returns true once per retry interval while such refusals continue. */
+    boolean recordRefusal(long nowNanos) {
+        boolean isNewSeries = refusingSinceNanos < nowNanos - 2 * Channel.REANNOUNCE_DELAY_NANOS;
+        boolean hasLasted = !isNewSeries && nowNanos - refusingSinceNanos >= Channel.REANNOUNCE_DELAY_NANOS;
+        if (isNewSeries || hasLasted) {
+            refusingSinceNanos = nowNanos;
+        }
+        return hasLasted;
     }
 
     Channel getOrCreateChannel(StreamState stream) {

@@ -59,6 +59,20 @@ class LimitsTest extends LinkedCores {
     }
 
     @Test
+    void aSubscriberIsInterruptedWhileItsNodeHasNoRoomForAPublisher() {
+        Node root = new Node("root", "banyan.live.stream-limit = 1").leads();
+        Node child = node("child").joins(root);
+        root.subscribes("evict");
+        IntStream.range(0, 5).forEach(_ -> open(child, "evict"));
+        run(5);
+        assertThat(only(LiveEffect.SubscriptionInterrupted.class, root.effects)).isEmpty();
+
+        run(7);
+
+        assertThat(only(LiveEffect.SubscriptionInterrupted.class, root.effects)).isNotEmpty();
+    }
+
+    @Test
     void aPublisherWaitsForTheSlotOfAClosedOne() {
         Node node = new Node("a", "banyan.live.stream-limit = 2");
         openAndClose(node, "news");
