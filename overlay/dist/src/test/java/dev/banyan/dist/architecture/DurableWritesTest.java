@@ -28,6 +28,7 @@ class DurableWritesTest {
                         // Cached content is verified when it is read.
                         "ContentCache",
                         "CacheMigration",
+                        "SentVersions",
                         // Within a tree that is synced before its commit.
                         "IncomingDirectory",
                         // The output of a command.
@@ -85,7 +86,6 @@ class DurableWritesTest {
                         "ContentCache",
                         "DigestFile",
                         "DownloadHistory",
-                        "SentVersions",
                         // Written for every message; a lost count only causes further deliveries.
                         "DeliveryAttempts");
     }

@@ -2,7 +2,9 @@ package dev.banyan.overlay.base.storage;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +39,25 @@ public final class Clones {
                 return false;
             }
         });
+    }
+
+    /**
+     * Copies a file, link or empty directory with its attributes. {@link Files#copy} fills holes, and nothing else in
+     * Java preserves ACLs, so a large file is left to GNU {@code cp} if the system has it.
+     */
+    public static void copyWithAttributes(Path from, Path to) throws IOException {
+        boolean isLarge =
+                Files.isRegularFile(from, LinkOption.NOFOLLOW_LINKS) && Files.size(from) >= ContentIndex.FILE_BYTES_MIN;
+        if (!isLarge
+                || !SystemCommand.succeeds(List.of(
+                        "cp", "--sparse=auto", "--preserve=all", "-PT", "--", from.toString(), to.toString()))) {
+            Files.copy(
+                    from,
+                    to,
+                    LinkOption.NOFOLLOW_LINKS,
+                    StandardCopyOption.COPY_ATTRIBUTES,
+                    StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 
     /**

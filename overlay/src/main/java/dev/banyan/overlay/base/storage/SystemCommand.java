@@ -24,6 +24,23 @@ final class SystemCommand {
 
     private SystemCommand() {}
 
+    /** Runs a command without a time limit, and returns whether it has exited with 0. */
+    static boolean succeeds(List<String> command) {
+        try {
+            return Programs.builder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                            .start()
+                            .onExit()
+                            .join()
+                            .exitValue()
+                    == 0;
+        } catch (IOException e) {
+            LOG.debug("cannot run {}", command.getFirst(), e);
+            return false;
+        }
+    }
+
     /** Runs the command once for each batch of operands, in {@code directory} if given, and returns the lines of its standard output. */
     static List<String> run(List<String> command, List<String> operands, Optional<Path> directory) {
         List<String> lines = new ArrayList<>();

@@ -51,8 +51,10 @@ final class ChunkCompression {
 
     /**
      * Compresses a chunk frame into a new buffer; empty if that saves too few bytes or zstd is unavailable. May block.
+     *
+     * @param onlyHoles whether to spend no time on anything but runs of zeros, because the link is fast
      */
-    static Optional<ByteBuf> compress(ByteBuf frame, ByteBufAllocator allocator) {
+    static Optional<ByteBuf> compress(ByteBuf frame, boolean onlyHoles, ByteBufAllocator allocator) {
         if (loadLibrary() == CompressionSupport.NO) {
             return Optional.empty();
         }
@@ -62,7 +64,7 @@ final class ChunkCompression {
             int bytes = withContiguousDirectBuffer(
                     TransferFile.content(frame),
                     allocator,
-                    plain -> ZstdLibrary.compress(plain, scratch.nioBuffer(0, scratch.capacity())));
+                    plain -> ZstdLibrary.compress(plain, scratch.nioBuffer(0, scratch.capacity()), onlyHoles));
             if (HEADER_BYTES + bytes >= frame.readableBytes() - plainBytes / MIN_SAVING_DIVISOR) {
                 return Optional.empty();
             }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.engine.bulk;
 
+import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.net.link.Link;
 import io.netty.buffer.ByteBuf;
@@ -51,6 +52,7 @@ final class ChunkSender {
         private final int index;
         private @Nullable ByteBuf frame;
         private @Nullable ByteBuf compressed;
+        private boolean hasHoles;
         private boolean compressionDecided;
         private boolean awaitsCompression;
         private boolean dropped;
@@ -58,6 +60,11 @@ final class ChunkSender {
         private QueuedChunk(BulkLinkPort port, int index) {
             this.port = port;
             this.index = index;
+        }
+
+        private void setFrame(ByteBuf plain) {
+            frame = plain.retain();
+            hasHoles = SparseFile.hasHoles(TransferFile.content(plain));
         }
 
         private void drop() {
@@ -79,7 +86,7 @@ final class ChunkSender {
         port.outbox().add(outgoing);
         ByteBuf frame = parts.memory().find(index);
         if (frame != null) {
-            outgoing.frame = frame.retain();
+            outgoing.setFrame(frame);
             sendWhileWritable(port);
         } else {
             read(outgoing);
@@ -150,7 +157,7 @@ final class ChunkSender {
     }
 
     /**
-     * Decides whether to compress a queued chunk. If compression is not worthwhile yet, the decision stays open while
+     * Decides whether to compress a queued chunk. Holes are always left out in this way. If compression is not worthwhile yet, the decision stays open while
      * the chunk waits, because its link may turn out to be the bottleneck.
      */
     private void considerCompression(QueuedChunk outgoing) {
@@ -158,31 +165,32 @@ final class ChunkSender {
         if (plain == null || outgoing.compressionDecided) {
             return;
         }
+        boolean paysOff =
+                compressionPolicy.isWorthCompressing(outgoing.port.isCrossSite(), outgoing.port.limitBitsPerSecond());
         ByteBuf cached = parts.memory().cache.getCompressed(outgoing.index);
         if (cached != null) {
             outgoing.compressionDecided = true;
             outgoing.compressed = cached.retain();
-        } else if (compressionPolicy.isWorthCompressing(
-                outgoing.port.isCrossSite(), outgoing.port.limitBitsPerSecond())) {
+        } else if (paysOff || outgoing.hasHoles) {
             outgoing.compressionDecided = true;
-            compress(outgoing, plain);
+            compress(outgoing, plain, !paysOff);
         }
     }
 
-    private void compress(QueuedChunk outgoing, ByteBuf plain) {
+    private void compress(QueuedChunk outgoing, ByteBuf plain, boolean onlyHoles) {
         int index = outgoing.index;
         List<QueuedChunk> waiting = awaitingCompression.get(index);
         if (waiting != null) {
             outgoing.awaitsCompression = true;
             waiting.add(outgoing);
-        } else if (compressionPolicy.attemptOrSkipNextChunk()) {
+        } else if (outgoing.hasHoles || compressionPolicy.attemptOrSkipNextChunk()) {
             outgoing.awaitsCompression = true;
             awaitingCompression.put(index, new ArrayList<>(List.of(outgoing)));
             ByteBuf shared = plain.retainedSlice();
             parts.disk()
                     .run(
                             () -> ChunkCompression.compress(
-                                    shared, parts.wiring().allocator()),
+                                    shared, onlyHoles, parts.wiring().allocator()),
                             result -> compressDone(index, shared, result),
                             _ -> compressDone(index, shared, Optional.empty()));
         }
@@ -233,7 +241,7 @@ final class ChunkSender {
         try {
             parts.memory().cache.put(index, frame);
             List<QueuedChunk> waiting = takeWaiting(awaitingRead, index);
-            waiting.forEach(outgoing -> outgoing.frame = frame.retain());
+            waiting.forEach(outgoing -> outgoing.setFrame(frame));
             waiting.forEach(outgoing -> sendWhileWritable(outgoing.port));
         } finally {
             frame.release();

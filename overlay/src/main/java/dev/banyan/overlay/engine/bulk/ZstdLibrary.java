@@ -12,6 +12,9 @@ import java.nio.ByteBuffer;
 final class ZstdLibrary {
     private static final int LEVEL = 3;
 
+    /** Finds little but long runs, at several GB/s. */
+    private static final int HOLES_LEVEL = -200;
+
     private ZstdLibrary() {}
 
     /** Unpacks the native library to a temporary file, loads it and deletes that file. */
@@ -25,8 +28,8 @@ final class ZstdLibrary {
     }
 
     /** Compresses {@code plain} into {@code into}, and returns the compressed length. */
-    static int compress(ByteBuffer plain, ByteBuffer into) {
-        return Zstd.compress(into, plain, LEVEL);
+    static int compress(ByteBuffer plain, ByteBuffer into, boolean onlyHoles) {
+        return Zstd.compress(into, plain, onlyHoles ? HOLES_LEVEL : LEVEL);
     }
 
     /**

@@ -2,16 +2,23 @@ package dev.banyan.overlay.files.patch;
 
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.AtomicRenamer;
+import dev.banyan.overlay.base.platform.PrivateFile;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.base.storage.StorageArea;
 import dev.banyan.overlay.base.storage.StorageKind;
 import dev.banyan.overlay.base.storage.StoredItem;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import dev.banyan.overlay.engine.bulk.disk.VersionedName;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,20 +111,22 @@ final class SentVersions implements StorageArea {
             AtomicFile.at(directory).withPermissions("rwx------").createDirectories();
             prune(bytesMax - bytes, prefix);
             try (SpaceClaim claim = budget.claimIfFree(temporaryFile(), 2 * bytes)
-                    .orElseThrow(() -> new IOException("the disk is nearly full"))) {
+                            .orElseThrow(() -> new IOException("the disk is nearly full"));
+                    FileChannel file = PrivateFile.open(temporaryFile(), FileOpener.SYSTEM)) {
                 claim.resize(bytes);
-                AtomicFile.writeUnsynced(directory.resolve(prefix + fingerprint), temporaryFile(), out -> {
-                    byte[] block = new byte[BLOCK_BYTES];
-                    for (long position = 0; position < bytes; position += BLOCK_BYTES) {
-                        int length = (int) Math.min(BLOCK_BYTES, bytes - position);
-                        content.read(
-                                position, length, Unpooled.wrappedBuffer(block).clear());
-                        claim.beforeWrite(length);
-                        out.write(block, 0, length);
-                    }
-                });
+                SparseFile copy = new SparseFile(file.truncate(0), bytes);
+                ByteBuf block = Unpooled.buffer(BLOCK_BYTES);
+                for (long position = 0; position < bytes; position += BLOCK_BYTES) {
+                    int length = (int) Math.min(BLOCK_BYTES, bytes - position);
+                    content.read(position, length, block.clear());
+                    claim.beforeWrite(length);
+                    copy.write(position, block);
+                }
+                copy.extendToFullLength();
             }
+            AtomicRenamer.system().move(temporaryFile(), directory.resolve(prefix + fingerprint));
         } catch (IOException e) {
+            RecursiveDelete.deleteOrWarn(temporaryFile());
             LOG.info("cannot retain {} in {} as a base for patches: {}", content.path(), directory, e.getMessage());
         }
     }

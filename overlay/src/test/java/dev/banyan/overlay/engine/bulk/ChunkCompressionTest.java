@@ -18,7 +18,7 @@ class ChunkCompressionTest {
             .writeInt(7)
             .writeBytes("some text ".repeat(BYTES / 10).getBytes(StandardCharsets.UTF_8));
     private final ByteBuf compressed =
-            ChunkCompression.compress(plain, allocator).orElseThrow();
+            ChunkCompression.compress(plain, false, allocator).orElseThrow();
 
     @AfterEach
     void everyBufferIsReleased() {

@@ -76,6 +76,20 @@ class CompressedTransferTest extends TransferNodes {
     }
 
     @Test
+    void holesDoNotCrossAFastLink() throws Exception {
+        TransferNode source = node("source", "auto");
+        TransferNode leaf = node("leaf", "auto");
+        byte[] content = new byte[FILE_BYTES];
+        byte[] data = new byte[20_000];
+        new Random(1).nextBytes(data);
+        System.arraycopy(data, 0, content, 300_000, data.length);
+
+        leaf.receive(source.send(Files.write(root.resolve("file"), content), 256 << 10), source);
+
+        assertThat(wireBytes(leaf)).isLessThan(25_000);
+    }
+
+    @Test
     void incompressibleContentIsSentAsItIs() throws Exception {
         TransferNode source = node("source", "always");
         TransferNode leaf = node("leaf", "auto");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.SparseSample;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,6 +70,17 @@ class SentVersionsTest {
         assertThat(texts(store, "rare")).containsExactly("r");
         assertThat(texts(store, "frequent")).containsExactly("c", "b");
         assertThat(texts(store, "large")).isEmpty();
+    }
+
+    @Test
+    void aCopyKeepsItsHoles() throws IOException {
+        Path image = SparseSample.write(directory.resolve("disk.img"));
+        SentVersions store = store(100 << 20);
+        try (SourceContent content = Base.fileOpener(image).open()) {
+            store.retain("disk.img", Base.fingerprint(content), content);
+        }
+
+        SparseSample.assertSparseCopy(image, store.items().getFirst().path());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.upload;
 
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
@@ -30,6 +31,9 @@ public final class ChunkBatch {
     /** The size of the sample that decides whether a batch is compressed. Compressing incompressible content only slows the upload. */
     private static final int SAMPLE_BYTES = 4096;
 
+    /** The fastest level that shrinks zeros by a factor of 1,000 instead of 200. */
+    private static final int HOLES_LEVEL = 4;
+
     private ChunkBatch() {}
 
     /** The number of chunks in a batch of at most {@code contentBytes}; at least 1. */
@@ -44,6 +48,9 @@ public final class ChunkBatch {
             content.read(index.offset(chunk), index.length(chunk), plain.writeInt(chunk));
         }
         int length = plain.readableBytes();
+        if (SparseFile.hasHoles(plain)) {
+            return gzip(plain.array(), 0, length, HOLES_LEVEL);
+        }
         int sample = Math.min(length, SAMPLE_BYTES);
         boolean shrinks = gzip(plain.array(), (length - sample) / 2, sample, Deflater.BEST_SPEED).length < sample * 0.9;
         return gzip(plain.array(), 0, length, shrinks ? Deflater.BEST_SPEED : Deflater.NO_COMPRESSION);

@@ -2,12 +2,12 @@ package dev.banyan.server.admin.upload;
 
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.engine.bulk.delta.ChunkSums;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.BitSet;
@@ -77,13 +77,12 @@ public final class ChunkIndex {
     }
 
     private void hashChunks(SourceContent content, int first, int end) throws StoreException {
-        MessageDigest digest = Sha256.create();
         ByteBuf buffer = Unpooled.buffer(chunkBytes);
         for (int chunk = first; chunk < end; chunk++) {
             content.read(offset(chunk), length(chunk), buffer.clear());
-            digest.update(buffer.nioBuffer());
+
             ByteBuffer.wrap(entries, chunk * ENTRY_BYTES, ENTRY_BYTES)
-                    .put(digest.digest())
+                    .put(Digests.ofChunk(buffer))
                     .putLong(ChunkSums.of(buffer));
         }
     }
@@ -154,10 +153,26 @@ public final class ChunkIndex {
 
     /** Whether the {@link #length} bytes at {@code from} have the digest of the chunk. */
     boolean matches(int chunk, byte[] data, int from) {
-        MessageDigest digest = Sha256.create();
-        digest.update(data, from, length(chunk));
+        return hasDigest(chunk, Digests.ofChunk(Unpooled.wrappedBuffer(data, from, length(chunk))));
+    }
+
+    /** The chunks that are not all zeros. Only these are uploaded. */
+    public BitSet dataChunks() {
+        BitSet chunks = new BitSet();
+        IntStream.range(0, chunkCount())
+                .filter(chunk -> !hasDigest(chunk, Digests.ofZeros(length(chunk))))
+                .forEach(chunks::set);
+        return chunks;
+    }
+
+    /** The total size of these chunks. */
+    public long bytesOf(BitSet chunks) {
+        return chunks.stream().mapToLong(this::length).sum();
+    }
+
+    private boolean hasDigest(int chunk, byte[] digest) {
         int at = chunk * ENTRY_BYTES;
-        return Arrays.equals(digest.digest(), 0, DIGEST_BYTES, entries, at, at + DIGEST_BYTES);
+        return Arrays.equals(digest, 0, DIGEST_BYTES, entries, at, at + DIGEST_BYTES);
     }
 
     @Override

@@ -38,7 +38,7 @@ public final class Upload {
     private volatile long lastUsedNanos;
 
     /** Guarded by this object, like the following fields. */
-    private final BitSet missingChunks = new BitSet();
+    private final BitSet missingChunks;
 
     private int readers;
     private boolean isDiscarded;
@@ -57,7 +57,7 @@ public final class Upload {
         this.diskClaim = diskClaim;
         this.nanoClock = nanoClock;
         this.lastUsedNanos = nanoClock.getAsLong();
-        missingChunks.set(0, description.index().chunkCount());
+        this.missingChunks = description.index().dataChunks();
     }
 
     public String id() {

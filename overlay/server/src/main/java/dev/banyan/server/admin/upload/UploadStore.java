@@ -150,7 +150,7 @@ public final class UploadStore implements AutoCloseable {
         String id = UUID.randomUUID().toString();
         SpaceClaim diskClaim = budget.claim(directory.resolve(id), "the upload of " + description.label());
         try {
-            diskClaim.resize(description.index().bytes());
+            diskClaim.resize(description.index().bytesOf(description.index().dataChunks()));
             // Given a size, ScratchFile may use direct I/O. That suits a transfer, which reads whole chunks, but not
             // archives and deployments, which are read file by file.
             boolean isTransfer = description.purpose() == UploadDescription.Purpose.SEND;

@@ -5,18 +5,15 @@ import dev.banyan.overlay.base.platform.Scratch;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.SourceFile;
+import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import dev.banyan.overlay.files.release.scan.AttributeCheck;
 import dev.banyan.overlay.files.release.scan.SentDirectory;
 import dev.banyan.overlay.files.release.scan.SentFile;
 import dev.banyan.server.admin.upload.ContentStream;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,9 +102,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
     static UploadSource spooled(String name, InputStream in, OptionalInt mode) throws IOException {
         FileChannel file = temporaryFile();
         try {
-            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
-            new BufferedInputStream(in, BUFFER_BYTES).transferTo(out);
-            out.flush();
+            SparseFile.copy(in, file);
             SourceFile content = SourceFile.ofUnlinked(Path.of(name), file, file.size());
             mode.ifPresent(content::overrideMode);
             return new UploadSource(content, 0, false, List.of());

@@ -162,15 +162,14 @@ final class Uploader {
                 requireNotLost(connection.exchange(UPLOADS + query, description)), UploadState.class);
         BitSet missing = state.missingChunks();
         index.requireUnchanged(content, missing);
-        long missingBytes = missing.stream().mapToLong(index::length).sum();
+        long missingBytes = index.bytesOf(missing);
+        long reusedBytes = index.bytesOf(index.dataChunks()) - missingBytes;
         long sentBytes = sendChunks(UPLOADS + "/" + UrlText.segment(state.id()), content, index, missing, missingBytes);
         connection
                 .console()
                 .note("banyan: uploaded " + Format.bytes(sentBytes) + " for " + label + " ("
                         + Format.bytes(index.bytes())
-                        + (missingBytes == index.bytes()
-                                ? ""
-                                : ", of which the node had " + Format.bytes(index.bytes() - missingBytes))
+                        + (reusedBytes <= 0 ? "" : ", of which the node had " + Format.bytes(reusedBytes))
                         + ")");
         return state.id();
     }

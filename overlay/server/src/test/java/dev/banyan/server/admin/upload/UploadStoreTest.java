@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.Arrays;
 import dev.banyan.overlay.base.platform.ProcFiles;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.StorageSettings;
@@ -113,6 +114,19 @@ class UploadStoreTest {
         }
     }
 
+    @Test
+    void holesAreNotUploaded() throws IOException {
+        byte[] data = new byte[40 * CHUNK + 7];
+        System.arraycopy(random(1, 5000), 0, data, 3 * CHUNK + 6000, 5000);
+
+        Upload upload = begin(CI, "disk.img", data);
+
+        assertThat(upload.missingChunks().stream()).containsExactly(3);
+        assertThat(ChunkBatch.encode(content(data), upload.description().index(), List.of(3)))
+                .hasSizeLessThan(5500);
+        assertThat(complete(upload, data)).isEqualTo(data);
+    }
+
     private void advance(Duration time) {
         nanos.addAndGet(time.toNanos());
         store.removeExpired();
@@ -168,7 +182,10 @@ class UploadStoreTest {
 
     @Test
     void repeatedChunksAreAllCopiedFromOneOccurrence() throws IOException {
-        assertThat(begin(CI, "app", new byte[9 * CHUNK], new byte[CHUNK]).missingChunks().stream())
+        byte[] data = new byte[9 * CHUNK];
+Arrays.fill(data, (byte) 1);
+
+assertThat(begin(CI, "app", data, Arrays.copyOf(data, CHUNK)).missingChunks().stream())
                 .isEmpty();
     }
 
@@ -273,11 +290,11 @@ class UploadStoreTest {
     void uploadsShareTheDiskBudgetAndReturnTheirSpace() throws IOException {
         DiskBudget budget = new DiskBudget(new StorageSettings(OptionalLong.of(0), 3 << 20, List.of()));
         store = new UploadStore(state, new UploadLimits(LIMIT), budget, nanos::get);
-        begin(CI, "first", new byte[2 << 20]);
+        begin(CI, "first", random(1, 2 << 20));
 
-        assertRefused(Reason.NO_SPACE, "second", () -> begin(CI, "second", new byte[2 << 20]));
+        assertRefused(Reason.NO_SPACE, "second", () -> begin(CI, "second", random(1, 2 << 20)));
         advance(UploadLimits.IDLE_TIMEOUT);
-        assertThat(begin(CI, "second", new byte[2 << 20]).missingChunks().isEmpty())
+        assertThat(begin(CI, "second", random(1, 2 << 20)).missingChunks().isEmpty())
                 .isFalse();
     }
 

@@ -2,11 +2,15 @@ package dev.banyan.overlay.engine.bulk.disk;
 
 import dev.banyan.overlay.base.digest.Sha256;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * SHA-256 digests of chunks and files. Each chunk has a digest. The digest of a file is the SHA-256 of all its chunk
@@ -31,10 +35,28 @@ public final class Digests {
      */
     private static final ThreadLocal<byte[]> COPY_BUFFER = ThreadLocal.withInitial(() -> new byte[32 << 10]);
 
+    /** The digests of chunks of zeros, by length. Only powers of two are kept, which bounds their number. */
+    private static final Map<Integer, byte[]> OF_ZEROS = new ConcurrentHashMap<>();
+
     private Digests() {}
 
     /** Returns the SHA-256 of the readable bytes, without changing the buffer's reader or writer index. */
     public static byte[] ofChunk(ByteBuf bytes) {
+        int length = bytes.readableBytes();
+        boolean isHole =
+                length > 0 && bytes.getByte(bytes.readerIndex()) == 0 && SparseFile.countHoleBytes(bytes) == length;
+        return isHole ? ofZeros(length) : compute(bytes);
+    }
+
+    /** Returns the SHA-256 of {@code length} zeros. */
+    public static byte[] ofZeros(int length) {
+        Function<Integer, byte[]> hash = bytes -> compute(Unpooled.wrappedBuffer(new byte[bytes]));
+        return Integer.bitCount(length) == 1
+                ? OF_ZEROS.computeIfAbsent(length, hash).clone()
+                : hash.apply(length);
+    }
+
+    private static byte[] compute(ByteBuf bytes) {
         MessageDigest digest = SHA_256.get();
         byte[] copyBuffer = COPY_BUFFER.get();
         // Do not use internalNioBuffer here: its result is shared with an event loop that may be writing the same chunk

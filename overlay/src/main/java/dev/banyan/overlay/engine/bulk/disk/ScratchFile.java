@@ -3,7 +3,6 @@ package dev.banyan.overlay.engine.bulk.disk;
 import dev.banyan.overlay.base.platform.Scratch;
 import io.netty.buffer.ByteBuf;
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -13,14 +12,17 @@ import java.nio.file.StandardOpenOption;
 
 /**
  * A private, unlinked file for content that passes through the node. The file disappears when it is closed or when the
- * process ends, even by a crash. Large writes bypass the page cache, as described in {@link DirectFile}. Blocking;
+ * process ends, even by a crash. Zeros remain holes, and large writes bypass the page cache, as described in {@link DirectFile}. Blocking;
  * thread-safe.
  */
 public final class ScratchFile implements Closeable {
     private final DirectFile file;
 
-    private ScratchFile(DirectFile file) {
+    private final SparseFile content;
+
+    private ScratchFile(DirectFile file) throws IOException {
         this.file = file;
+        this.content = new SparseFile(file, 0);
     }
 
     /**
@@ -45,19 +47,19 @@ public final class ScratchFile implements Closeable {
 
     /** Writes all readable bytes at {@code position}, without changing the indices of {@code bytes}. */
     public void write(long position, ByteBuf bytes) throws IOException {
-        file.write(position, bytes);
+        content.write(position, bytes);
     }
 
-    /**
-     * Reads {@code length} bytes at {@code position} and appends them to {@code into}, or throws {@link EOFException}.
-     */
+    /** Appends {@code length} bytes at {@code position} to {@code into}. What has not been written reads as zeros. */
     public void read(long position, int length, ByteBuf into) throws IOException {
-        file.readFully(position, length, into);
+        content.read(position, length, into);
     }
 
-    /** Ends direct I/O and returns the buffered channel, which the caller then closes instead of this object. */
-    FileChannel detach() {
+    /** Sets the length, and returns the buffered channel, which the caller then closes instead of this object. */
+    FileChannel detach(long sizeBytes) {
         try {
+            content.setFinalLength(sizeBytes);
+            content.extendToFullLength();
             file.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

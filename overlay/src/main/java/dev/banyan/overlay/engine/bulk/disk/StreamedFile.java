@@ -137,7 +137,7 @@ public final class StreamedFile implements ChunkFile {
      * transfer was announced to the other members. Do not use this object afterwards.
      */
     public SourceFile toSourceFile() {
-        return SourceFile.ofUnlinked(unlinkedPath, file.detach(), sizeBytes);
+        return SourceFile.ofUnlinked(unlinkedPath, file.detach(sizeBytes), sizeBytes);
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.banyan.overlay.base.platform.Permissions;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
@@ -390,7 +391,7 @@ public final class ContentCache {
         } catch (IOException e) {
             try (SpaceClaim room = budget.claim(to, "a layer")) {
                 room.resize(Files.size(file));
-                Files.copy(file, to);
+                SparseFile.copy(file, to);
             }
         }
     }

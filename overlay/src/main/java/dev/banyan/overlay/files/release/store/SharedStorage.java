@@ -2,6 +2,7 @@ package dev.banyan.overlay.files.release.store;
 
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.base.storage.Clones;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.base.storage.StorageKind;
 import dev.banyan.overlay.base.storage.StoredItem;
@@ -285,7 +286,7 @@ public final class SharedStorage {
             if (attributes.isOther()) {
                 return false;
             }
-            Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+            Clones.copyWithAttributes(from, to);
         } catch (NoSuchFileException e) {
             if (Files.exists(from, LinkOption.NOFOLLOW_LINKS)) {
                 throw e;

@@ -18,6 +18,21 @@ class StreamedFileTest {
     private static final int CHUNK_BYTES = 1 << 20;
 
     @Test
+    void inputThatEndsWithAHoleKeepsItsLength(@TempDir Path directory) throws IOException {
+        byte[] input = new byte[20_000];
+        input[0] = 1;
+        ScratchFile scratch = ScratchFile.create(directory, ".spool", 0);
+        StreamedFile file = new StreamedFile(Path.of("input"), scratch, CHUNK_BYTES);
+
+        file.append(ByteBuffer.wrap(input));
+
+        assertThat(scratch.channel().size()).isEqualTo(SparseFile.BLOCK_BYTES);
+        try (SourceFile whole = file.toSourceFile()) {
+            assertThat(whole.readAll()).isEqualTo(input);
+        }
+    }
+
+    @Test
     void unalignedInputBeyondTheCachedPartYieldsChunksWithTheirDigests(@TempDir Path directory) throws IOException {
         byte[] input = new byte[(int) DirectFile.CACHED_BYTES + 5 * CHUNK_BYTES + 77];
         new Random(1).nextBytes(input);

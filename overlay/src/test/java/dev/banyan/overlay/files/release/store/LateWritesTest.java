@@ -3,8 +3,11 @@ package dev.banyan.overlay.files.release.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.base.json.JsonFile;
+import dev.banyan.overlay.base.platform.FileModes;
+import dev.banyan.overlay.base.platform.FileStatus;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.SparseSample;
 import dev.banyan.overlay.files.release.core.VersionHistory;
 import dev.banyan.overlay.files.release.receive.Passage;
 import java.io.IOException;
@@ -64,6 +67,18 @@ class LateWritesTest {
         assertThat(saved())
                 .containsExactlyInAnyOrder("uploads/late", "uploads/edited", "uploads/album/moved", "uploads/link");
         assertThat(storage.root().resolve("uploads/edited")).hasContent("old");
+    }
+
+    @Test
+    void aSparseFileBecomesSharedWithItsHolesAndAttributes() throws IOException {
+        Path image = SparseSample.write(uploads.resolve("disk.img"));
+        FileModes.set(image, 0640);
+
+        share(2, 1);
+
+        Path shared = storage.root().resolve("uploads/disk.img");
+        SparseSample.assertSparseCopy(image, shared);
+        assertThat(FileStatus.of(shared)).isEqualTo(FileStatus.of(image));
     }
 
     @Test
