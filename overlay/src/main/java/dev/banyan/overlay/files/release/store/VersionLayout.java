@@ -114,6 +114,11 @@ public final class VersionLayout {
         return directories;
     }
 
+    /** Whether the path is directly within one of the versions directories. */
+    boolean contains(Path version) {
+        return directories().contains(version.getParent());
+    }
+
     /** Fails if a file that Banyan does not manage occupies the name, or if versions would be written through a link. */
     void requireNameUsable() throws IOException {
         if (Files.isSymbolicLink(directoryForNewVersions())) {

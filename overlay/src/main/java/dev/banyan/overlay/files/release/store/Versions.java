@@ -2,7 +2,9 @@ package dev.banyan.overlay.files.release.store;
 
 import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.FileStatus;
 import dev.banyan.overlay.base.platform.OpenFiles;
+import dev.banyan.overlay.base.platform.UnixAttributes;
 import dev.banyan.overlay.base.threads.Lazy;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
@@ -20,11 +22,13 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,6 +60,16 @@ public final class Versions {
     private static final Set<Path> LOGGED_UNREADABLE = ConcurrentHashMap.newKeySet();
 
     private static final int LOGGED_UNREADABLE_MAX = 1024;
+
+    /** Versions whose metadata has been parsed, by directory. Valid while the change time of that file stays the same. */
+    private static final Map<Path, Parsed> PARSED = new ConcurrentHashMap<>();
+
+    private static final int PARSED_MAX = 4096;
+
+    /** Change times are coarse, so a file that is younger than this could change again without getting a new one. */
+    private static final Duration CHANGE_TIME_RESOLUTION = Duration.ofSeconds(2);
+
+    private record Parsed(Instant changeTime, StoredVersion version) {}
 
     private static final String MANIFEST_FILE = "table";
     private static final String METADATA_FILE = "about";
@@ -105,29 +119,46 @@ public final class Versions {
 
     /** The readable versions, in the order of arrival. */
     public List<StoredVersion> all() throws IOException {
-        List<StoredVersion> versions = new ArrayList<>();
-        for (Path path : layout.entries(NUMBER)) {
-            try {
-                versions.add(read(path));
-            } catch (IOException e) {
-                // Another thread may have pruned it since the listing.
-                if (Files.exists(path) && markLogged(path)) {
-                    LOG.warn(
-                            "ignoring a version of {}: cannot read {}: {}",
-                            target,
-                            path.resolve(METADATA_FILE),
-                            e.toString());
-                }
+        return layout.entries(NUMBER).stream()
+                .flatMap(path -> readOrWarn(path).stream())
+                .sorted(Comparator.comparingInt(StoredVersion::number))
+                .toList();
+    }
+
+    private Optional<StoredVersion> readOrWarn(Path directory) {
+        try {
+            return Optional.of(read(directory));
+        } catch (IOException e) {
+            // Another thread may have pruned it since the listing.
+            if (Files.exists(directory) && markLogged(directory)) {
+                LOG.warn(
+                        "ignoring a version of {}: cannot read {}: {}",
+                        target,
+                        directory.resolve(METADATA_FILE),
+                        e.toString());
             }
+            return Optional.empty();
         }
-        versions.sort(Comparator.comparingInt(StoredVersion::number));
-        return versions;
     }
 
     static StoredVersion read(Path directory) throws IOException {
         Path metadata = directory.resolve(METADATA_FILE);
+        Instant changeTime = FileStatus.changeTime(metadata);
+        Parsed known = PARSED.get(directory);
+        if (known != null && known.changeTime().equals(changeTime)) {
+            return known.version();
+        }
+        boolean isSettled = changeTime.plus(CHANGE_TIME_RESOLUTION).isBefore(Instant.now());
         Instant lastUse = Files.getLastModifiedTime(metadata).toInstant();
-        return new StoredVersion(numberOf(directory), directory, VersionMetadata.read(metadata), lastUse);
+        StoredVersion version =
+                new StoredVersion(numberOf(directory), directory, VersionMetadata.read(metadata), lastUse);
+        if (PARSED.size() >= PARSED_MAX) {
+            PARSED.clear();
+        }
+        if (isSettled && UnixAttributes.areSupported(metadata)) {
+            PARSED.put(directory, new Parsed(changeTime, version));
+        }
+        return version;
     }
 
     /** The directories of all versions, including damaged ones and those marked for deletion. */
@@ -147,7 +178,7 @@ public final class Versions {
         List<Path> damaged = new ArrayList<>();
         for (Path path : layout.entries(NUMBER)) {
             try {
-                VersionMetadata.read(path.resolve(METADATA_FILE));
+                read(path);
             } catch (IOException e) {
                 if (JsonFile.isDamage(e)) {
                     damaged.add(path);
@@ -162,7 +193,11 @@ public final class Versions {
     }
 
     public Optional<StoredVersion> current() throws IOException {
-        return currentOf(all());
+        return StoredName.linkedVersion(target)
+                .filter(layout::contains)
+                .filter(path ->
+                        NUMBER.matcher(String.valueOf(path.getFileName())).matches())
+                .flatMap(this::readOrWarn);
     }
 
     private Optional<StoredVersion> currentOf(List<StoredVersion> all) throws IOException {

@@ -2,10 +2,12 @@ package dev.banyan.overlay.files.release.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.banyan.overlay.base.platform.FileStatus;
 import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.base.platform.UnixAttributes;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
@@ -36,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +81,22 @@ class VersionsTest {
         versions.prune(now.plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(6);
         assertThat(in.resolve("app").resolve("file")).hasContent("version 6");
+    }
+
+    @Test
+    @Tag("long")
+    void metadataIsParsedAgainOnlyAfterItHasChanged() throws IOException {
+        send(1, 1);
+        send(2, 1);
+        assumeTrue(UnixAttributes.areSupported(in));
+        await().until(() -> System.identityHashCode(versions.get(1)) == System.identityHashCode(versions.get(1)));
+        Path about = versions.get(1).directory().resolve("about");
+        FileTime time = Files.getLastModifiedTime(about);
+
+        Files.writeString(about, Files.readString(about).replace("source", "sOurce"));
+        Files.setLastModifiedTime(about, time);
+
+        assertThat(numbers()).containsExactly(2);
     }
 
     @Test
