@@ -53,6 +53,11 @@ public final class SpaceClaim implements AutoCloseable {
             uncheckedBytes.set(0);
             budget.protectReserve(this, Math.min(remainingBytes(), RECHECK_INTERVAL_BYTES));
         }
+        deduct(bytes);
+    }
+
+    /** Deducts space that is now in use, and that the budget would otherwise count twice. Does not block. */
+    public void deduct(long bytes) {
         remainingBytes.addAndGet(-bytes);
     }
 

@@ -338,8 +338,7 @@ public final class DeploySource implements Closeable {
                 header.fileName().substring(0, header.fileName().lastIndexOf('@')))) {
             chunks.andNot(copy.reuseStoredFiles(claim::resize));
         }
-        claim.resize(copy.metadataBytes()
-                + chunks.stream().mapToLong(header::chunkLength).sum());
+        claim.resize(chunks.stream().mapToLong(header::chunkLength).sum());
         write(header, copy, claim, chunks);
     }
 

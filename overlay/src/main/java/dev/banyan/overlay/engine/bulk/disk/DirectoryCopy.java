@@ -28,14 +28,6 @@ public interface DirectoryCopy extends IncomingContent {
     void commit(CommitCallback callback) throws IOException;
 
     /**
-     * Returns the disk space that the files and subdirectories need beyond their contents, in bytes. It is 0 until all
-     * chunks of the manifest have been stored with {@link #write}.
-     */
-    default long metadataBytes() {
-        return 0;
-    }
-
-    /**
      * Whether {@link #reuseStoredFiles} may find reusable content. If so, the transfer should wait for that call before it
      * receives file contents.
      */

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -93,8 +92,6 @@ public final class IncomingFile implements ChunkFile {
     private volatile long reserveAtOffset = Long.MAX_VALUE;
 
     private volatile long missingBytes;
-
-    private final AtomicBoolean hasReservedMetadataSpace = new AtomicBoolean();
 
     /** The stored file, of any name, that was passed to {@link #reuse}. */
     private volatile Optional<Path> reused = Optional.empty();
@@ -465,12 +462,6 @@ public final class IncomingFile implements ChunkFile {
                 reserveSpace(missingBytes);
             } else if (reserveAtOffset < Long.MAX_VALUE) {
                 diskClaim.grow(bytes.readableBytes());
-            }
-            if (directoryCopy != null
-                    && reserveAtOffset == Long.MAX_VALUE
-                    && directoryCopy.metadataBytes() > 0
-                    && !hasReservedMetadataSpace.getAndSet(true)) {
-                diskClaim.grow(directoryCopy.metadataBytes());
             }
             diskClaim.beforeWrite(bytes.readableBytes());
             ChangeWatch currentWatch = changeWatch;

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.files.release.manifest;
 
 import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import java.time.Instant;
 
 /**
@@ -27,6 +28,11 @@ public record ManifestEntry(
         Kind(int code) {
             this.code = code;
         }
+    }
+
+    /** The disk space that the entry takes beyond its size: a directory's block, or the rest of a file's last one. */
+    public int overheadBytes() {
+        return kind == Kind.DIRECTORY ? SparseFile.BLOCK_BYTES : Math.floorMod(-sizeBytes, SparseFile.BLOCK_BYTES);
     }
 
     public String parent() {

@@ -4,6 +4,7 @@ import dev.banyan.overlay.base.platform.FileModes;
 import dev.banyan.overlay.base.platform.NameRules;
 import dev.banyan.overlay.base.platform.Permissions;
 import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.files.release.manifest.ManifestEntry;
 import dev.banyan.overlay.files.release.manifest.ManifestIndex;
 import dev.banyan.overlay.files.release.manifest.ManifestNameCheck;
@@ -24,7 +25,7 @@ import java.nio.file.attribute.FileAttribute;
 record DirectorySkeleton(Path holder, ManifestIndex index) {
     private static final int OWNER_ONLY = 0700;
 
-    void create() throws IOException {
+    void create(SpaceClaim overhead) throws IOException {
         Path root = Versions.filesIn(holder);
         // Restrict access only with POSIX permissions. An ACL would not be undone when the final mode is applied.
         FileAttribute<?>[] attributes = Permissions.arePosix(root)
@@ -38,6 +39,7 @@ record DirectorySkeleton(Path holder, ManifestIndex index) {
             ManifestEntry entry = entries.next();
             if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
                 create(entry.path().isEmpty() ? root : root.resolve(RawNames.toPath(entry.path())), attributes);
+                overhead.deduct(entry.overheadBytes());
             }
         }
     }

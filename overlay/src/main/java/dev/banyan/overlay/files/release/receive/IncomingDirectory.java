@@ -5,6 +5,7 @@ import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.base.platform.FileStatus;
 import dev.banyan.overlay.base.platform.PrivateFile;
 import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.engine.bulk.disk.ChunkFile;
 import dev.banyan.overlay.engine.bulk.disk.DirectFile;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
@@ -55,9 +56,6 @@ final class IncomingDirectory implements DirectoryCopy {
     /** The bytes that are moved out of the stream file at a time, unless a chunk is larger. Only this much is on disk twice. */
     private static final int MOVE_BYTES = 1 << 20;
 
-    /** The average disk overhead of a file or directory. */
-    private static final int ENTRY_OVERHEAD_BYTES = 4096;
-
     /** A local file is not reused (see {@link FileAdoption}) if more than this many chunks of its new version have already arrived. */
     private static final int ARRIVED_CHUNKS_MAX = 4;
 
@@ -75,6 +73,10 @@ final class IncomingDirectory implements DirectoryCopy {
     private final FileOpener opener;
     private final RecursiveSync sync;
     private final PartialFiles files;
+
+    /** The space that is still needed for a copy of the manifest, and for each {@link ManifestEntry#overheadBytes}. */
+    private final SpaceClaim overhead;
+
     private final IncomingContentHasher contentHasher;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
@@ -127,9 +129,11 @@ final class IncomingDirectory implements DirectoryCopy {
             boolean ownersAllowed,
             Committer committer,
             FileOpener opener,
-            FileAdoption fileAdoption)
+            FileAdoption fileAdoption,
+            SpaceClaim overhead)
             throws IOException {
         this.header = header;
+        this.overhead = overhead;
         this.adoption = fileAdoption.mayFindFiles() ? Optional.of(fileAdoption) : Optional.empty();
         this.directoryHeader = TransferKind.Directory.of(header).directory();
         this.holder = holder;
@@ -197,12 +201,6 @@ final class IncomingDirectory implements DirectoryCopy {
                 Files.delete(path);
             }
         }
-    }
-
-    @Override
-    public long metadataBytes() {
-        ManifestIndex known = index;
-        return known == null ? 0 : (long) known.entryCount() * ENTRY_OVERHEAD_BYTES + directoryHeader.manifestBytes();
     }
 
     @Override
@@ -306,12 +304,31 @@ final class IncomingDirectory implements DirectoryCopy {
         ManifestIndex known = ManifestIndex.of(
                 stream::read, directoryHeader.manifestBytes(), header.fileBytes() - directoryHeader.manifestBytes());
         boolean isNew = !Files.exists(root, LinkOption.NOFOLLOW_LINKS);
-        new DirectorySkeleton(holder, known).create();
-        if (isNew) {
-            moveContents(known);
+        try {
+            reserveOverhead(known, isNew);
+            new DirectorySkeleton(holder, known).create(overhead);
+            if (isNew) {
+                moveContents(known);
+            }
+            stream.truncate(directoryHeader.manifestBytes());
+            return known;
+        } catch (IOException e) {
+            overhead.close();
+            throw e;
         }
-        stream.truncate(directoryHeader.manifestBytes());
-        return known;
+    }
+
+    /** Claims the {@link #overhead} before any file is created, because the budget counts existing files by itself. */
+    private void reserveOverhead(ManifestIndex known, boolean isNew) throws IOException {
+        long bytes = directoryHeader.manifestBytes();
+        for (ManifestReader entries = known.newReader(); entries.hasNext(); ) {
+            ManifestEntry entry = entries.next();
+            long lastByte = directoryHeader.manifestBytes() + entries.contentOffset() + entry.sizeBytes() - 1;
+            if (isNew || (entry.sizeBytes() > 0 && !chunksInStreamFile.get((int) (lastByte / header.chunkBytes())))) {
+                bytes += entry.overheadBytes();
+            }
+        }
+        overhead.resize(bytes);
     }
 
     /**
@@ -355,6 +372,9 @@ final class IncomingDirectory implements DirectoryCopy {
                 position + manifestPartBytes - directoryHeader.manifestBytes(),
                 length - manifestPartBytes,
                 (file, at, offset, count) -> {
+                    if (at + count == file.sizeBytes()) {
+                        overhead.deduct(file.overheadBytes());
+                    }
                     if (!isHardLinkByAdoptedPath.getOrDefault(file.path(), false)) {
                         files.write(
                                 file,
@@ -487,6 +507,7 @@ final class IncomingDirectory implements DirectoryCopy {
         // Finish hashing before the files get their final modes, which may forbid this node to read them.
         String contentId = contentHasher.finish();
         finishing = true;
+        overhead.close();
         boolean withOwners = directoryHeader.withOwners() && ownersAllowed;
         new DirectoryFinisher(root, known, withOwners, opener)
                 .finish((file, contentAt) -> isHardLinkByAdoptedPath.getOrDefault(
@@ -536,6 +557,7 @@ final class IncomingDirectory implements DirectoryCopy {
 
     @Override
     public void close() throws IOException {
+        overhead.close();
         contentHasher.close();
         ChunkFile committed = committedStream;
         if (committed != null) {

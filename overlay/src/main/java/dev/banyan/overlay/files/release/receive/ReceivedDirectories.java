@@ -3,6 +3,7 @@ package dev.banyan.overlay.files.release.receive;
 import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.Scratch;
 import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
@@ -280,9 +281,13 @@ public final class ReceivedDirectories implements DirectoryStore {
             pruning.schedule(activator.versions());
             return DirectoryContent.ofValidated(
                             version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener)
-                    .withLocator(version.files()::resolve, !activator.versions().holdsImages());
+                    .withLocator(
+                            version.files()::resolve,
+                            !activator.versions().holdsImages());
         };
-        return new IncomingDirectory(header, tree, stream, storedChunks, ownersAllowed, committer, opener, adoption);
+        SpaceClaim overhead = budget.claim(tree, describe(header));
+        return new IncomingDirectory(
+                header, tree, stream, storedChunks, ownersAllowed, committer, opener, adoption, overhead);
     }
 
     /** Applies a rollback at the node that sends it, which does not receive its own transfer. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.base.platform.FileModes;
 import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.files.release.manifest.ManifestEntry;
@@ -34,7 +35,8 @@ class DirectoryFinisherTest {
             writer.finish();
             ManifestIndex index = ManifestIndex.of(
                     (at, length, into) -> PositionalIo.readFully(file, at, length, into), file.size(), 0);
-            new DirectorySkeleton(holder, index).create();
+            new DirectorySkeleton(holder, index)
+                    .create(DiskBudget.withoutLimits().claim(holder, "app"));
             new DirectoryFinisher(root, index, false, FileOpener.SYSTEM).finish((entry, at) -> false);
         }
         assertThat(FileModes.of(root)).isEqualTo(FileModes.of(Files.createDirectory(directory.resolve("d"))));

@@ -4,13 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.StorageSettings;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
+import dev.banyan.overlay.engine.bulk.disk.Destination;
 import dev.banyan.overlay.engine.bulk.disk.DirectFile;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.disk.SparseSample;
 import dev.banyan.overlay.engine.bulk.transfer.UntrustedText;
 import dev.banyan.overlay.files.release.SampleTree;
 import dev.banyan.overlay.files.release.store.ContentId;
+import dev.banyan.overlay.files.release.store.Pins;
+import dev.banyan.overlay.files.release.store.Pruning;
+import dev.banyan.overlay.files.release.store.ReceivedArea;
 import dev.banyan.overlay.files.release.store.StoredVersion;
 import dev.banyan.overlay.files.release.store.Versions;
 import io.netty.buffer.ByteBuf;
@@ -23,6 +30,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,11 +43,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Contents that arrive before the table, as those of an update do. */
 class IncomingDirectoryTest {
     private static final int FILE_BYTES = 500_000;
     private static final int FILES = 10;
+    private static final int SMALL_FILES = 500;
+    private static final Pruning PRUNING = new Pruning(InstantSource.system(), _ -> {}, Pins.NONE, List.of());
 
     @TempDir
     private Path temp;
@@ -66,6 +79,77 @@ class IncomingDirectoryTest {
         try (Stream<Path> files = Files.walk(in)) {
             return files.map(Path::toFile).mapToLong(File::length).sum();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void smallFilesFitALimitJustAboveTheirBlocks(boolean isUpdate) throws IOException {
+        Passage passage = smallFiles();
+        DiskBudget budget = budgetOf(SMALL_FILES * 4096 * 3 / 2);
+        IncomingFile store = open(passage, budget);
+
+        if (isUpdate) {
+            bringAllButTheTable(passage, store);
+        }
+        passage.bring(0, store);
+        if (!isUpdate) {
+            bringAllButTheTable(passage, store);
+        }
+
+        // The files are on disk now, so they are no longer claimed.
+        assertThat(budget.claimIfFree(in.resolve("other"), SMALL_FILES * 4096 * 2 / 5))
+                .isPresent();
+        store.finish(passage.header.metadata(), CommitListener.NONE);
+        store.close();
+        assertThat(in.resolve("app/0")).hasSize(1500);
+    }
+
+    @Test
+    void smallFilesWhoseBlocksExceedTheLimitAreRefusedBeforeTheyAreCreated() throws IOException {
+        Passage passage = smallFiles();
+        IncomingFile store = open(passage, budgetOf(SMALL_FILES * 3000));
+
+        assertThatThrownBy(() -> passage.bring(0, store)).hasMessageContaining("banyan.storage.limit");
+        assertThat(bytesOnDisk()).isLessThan(2 * Passage.CHUNK_BYTES);
+        store.close();
+    }
+
+    @Test
+    void aSparseFileThatIsReusedFromAnotherNameKeepsItsHoles() throws IOException {
+        Path image =
+                SparseSample.write(Files.createDirectory(temp.resolve("vm")).resolve("disk.img"));
+        Passage.of(temp.resolve("vm"), "first", 1).complete(in);
+        Passage passage = Passage.of(temp.resolve("vm"), "second", 1);
+        IncomingFile store = open(passage, budgetOf(0));
+
+        passage.bring(0, store);
+        assertThat(store.directory().orElseThrow().reuseStoredFiles(_ -> {}).cardinality())
+                .isEqualTo(passage.header.chunkCount() - 1);
+        store.finish(passage.header.metadata(), CommitListener.NONE);
+        store.close();
+
+        SparseSample.assertSparseCopy(image, in.resolve("second/disk.img"));
+    }
+
+    private Passage smallFiles() throws IOException {
+        Path small = Files.createDirectory(temp.resolve("small"));
+        for (int file = 0; file < SMALL_FILES; file++) {
+            Files.writeString(small.resolve(Integer.toString(file)), "x".repeat(1500));
+        }
+        return Passage.of(small);
+    }
+
+    private DiskBudget budgetOf(long limitBytes) {
+        DiskBudget budget = new DiskBudget(new StorageSettings(OptionalLong.of(0), limitBytes, List.of()));
+        budget.addArea(new ReceivedArea(() -> List.of(in), PRUNING));
+        return budget;
+    }
+
+    private IncomingFile open(Passage passage, DiskBudget budget) throws IOException {
+        ReceivedDirectories directories = new ReceivedDirectories(false, FileOpener.SYSTEM, PRUNING, budget);
+        return Destination.of(in, passage.header, directories, FileOpener.SYSTEM)
+                .withBudget(budget)
+                .open(true);
     }
 
     @Test
