@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -49,8 +50,8 @@ public final class DirectoryContent implements SourceContent {
 
     private final boolean bypassesPageCache;
 
-    /** Maps a relative path from the manifest to the file on disk. */
-    private UnaryOperator<Path> locator;
+    /** Supplies the map from a relative path in the manifest to the file on disk; asked once for each read. */
+    private Supplier<UnaryOperator<Path>> locator;
 
     private boolean checksTimes = true;
     private final Instant openedAt = Instant.now();
@@ -70,14 +71,14 @@ public final class DirectoryContent implements SourceContent {
         this.onIdentical = onIdentical;
         this.index = index;
         this.bypassesPageCache = DirectFile.displacesCache(contentBytes);
-        this.locator = root::resolve;
+        this.locator = () -> root::resolve;
     }
 
     /**
      * Sets where the files are, and whether a changed modification time fails a read. If it does not, {@link
      * #mayChangeUndetected} is false too, so the content is not rechecked. Call before the first read.
      */
-    public DirectoryContent withLocator(UnaryOperator<Path> files, boolean shouldCheckTimes) {
+    public DirectoryContent withLocator(Supplier<UnaryOperator<Path>> files, boolean shouldCheckTimes) {
         locator = files;
         checksTimes = shouldCheckTimes;
         return this;
@@ -144,19 +145,19 @@ public final class DirectoryContent implements SourceContent {
                     "range " + position + "+" + length + " is outside " + root + " of " + sizeBytes() + " bytes");
         }
         int bytesFromManifest = (int) Math.max(0, Math.min(length, manifestBytes - position));
+        UnaryOperator<Path> files = locator.get();
         try {
             PositionalIo.readFully(manifest, position, bytesFromManifest, into);
             index.forEachPiece(
                     position + bytesFromManifest - manifestBytes,
                     length - bytesFromManifest,
-                    (file, at, _, count) -> read(file, at, count, into));
+                    (file, at, _, count) -> read(file, files.apply(RawNames.toPath(file.path())), at, count, into));
         } catch (IOException e) {
             throw StoreException.of("read", root, e);
         }
     }
 
-    private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
-        Path path = locator.apply(RawNames.toPath(file.path()));
+    private void read(ManifestEntry file, Path path, long position, int length, ByteBuf into) throws IOException {
         try (FileChannel channel = opener.openNoFollow(path);
                 DirectFile reader = DirectFile.openForReading(path, channel, bypassesPageCache ? length : 0, opener)) {
             try {
@@ -212,7 +213,7 @@ public final class DirectoryContent implements SourceContent {
                 ManifestEntry entry = entries.next();
                 if (entry.sizeBytes() > 0) {
                     FileStatus.Change last =
-                            FileStatus.changeTimeAndDevice(locator.apply(RawNames.toPath(entry.path())));
+                            FileStatus.changeTimeAndDevice(locator.get().apply(RawNames.toPath(entry.path())));
                     if (last.time().isAfter(openedAt) || last.device() != device) {
                         return true;
                     }

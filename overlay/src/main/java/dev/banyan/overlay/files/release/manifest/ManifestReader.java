@@ -35,7 +35,12 @@ public final class ManifestReader {
 
     private final Bytes bytes;
     private final long end;
-    private final ByteBuf buffer = Unpooled.buffer(BUFFER_BYTES, BUFFER_BYTES);
+
+    /** Parsed as an array, because the checks of a {@link ByteBuf} on every byte would take most of the time. */
+    private final byte[] buffer = new byte[BUFFER_BYTES];
+
+    private int readIndex;
+    private int bufferedBytes;
     private long bufferEndOffset;
     private long contentOffset;
     private long nextContentOffset;
@@ -64,7 +69,7 @@ public final class ManifestReader {
 
     /** The offset of the next entry in the manifest. */
     long position() {
-        return bufferEndOffset - buffer.readableBytes();
+        return bufferEndOffset - bufferedBytes + readIndex;
     }
 
     /** Starts a block, whose first entry must have its full path instead of sharing a prefix with the previous entry. */
@@ -123,13 +128,14 @@ public final class ManifestReader {
 
     private String readText(int max, String field) throws IOException {
         int length = (int) readVarint(max, "length of a " + field);
-        StringBuilder text = new StringBuilder(length);
+        String text = "";
         while (text.length() < length) {
             fill();
-            int count = Math.min(length - text.length(), buffer.readableBytes());
-            text.append(buffer.readCharSequence(count, StandardCharsets.ISO_8859_1));
+            int count = Math.min(length - text.length(), bufferedBytes - readIndex);
+            text = text.concat(new String(buffer, readIndex, count, StandardCharsets.ISO_8859_1));
+            readIndex += count;
         }
-        return text.toString();
+        return text;
     }
 
     private long readVarint(long max, String field) throws IOException {
@@ -149,19 +155,20 @@ public final class ManifestReader {
 
     private int readByte() throws IOException {
         fill();
-        return buffer.readUnsignedByte();
+        return Byte.toUnsignedInt(buffer[readIndex++]);
     }
 
     private void fill() throws IOException {
-        if (buffer.isReadable()) {
+        if (readIndex < bufferedBytes) {
             return;
         }
         int count = (int) Math.min(BUFFER_BYTES, end - bufferEndOffset);
         if (count <= 0) {
             throw corruptManifest("it ends in the middle of an entry");
         }
-        buffer.clear();
-        bytes.read(bufferEndOffset, count, buffer);
+        bytes.read(bufferEndOffset, count, Unpooled.wrappedBuffer(buffer).clear());
+        readIndex = 0;
+        bufferedBytes = count;
         bufferEndOffset += count;
     }
 

@@ -282,7 +282,7 @@ public final class ReceivedDirectories implements DirectoryStore {
             return DirectoryContent.ofValidated(
                             version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener)
                     .withLocator(
-                            version.files()::resolve,
+                            () -> version.files()::resolve,
                             !activator.versions().holdsImages());
         };
         SpaceClaim overhead = budget.claim(tree, describe(header));

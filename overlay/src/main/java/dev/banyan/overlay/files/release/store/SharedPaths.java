@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,13 @@ public record SharedPaths(Path versionDirectory) {
                 && !relative.toString().isEmpty()
                 && Files.exists(shipped.resolve(relative), LinkOption.NOFOLLOW_LINKS);
         return (isMoved ? shipped : Versions.filesIn(versionDirectory)).resolve(relative);
+    }
+
+    /** Returns {@link #sentLocation} for many paths in quick succession, without its system call if nothing has been moved. */
+    UnaryOperator<Path> locator() {
+        return versionDirectory.resolve(SHIPPED).toFile().exists()
+                ? this::sentLocation
+                : Versions.filesIn(versionDirectory)::resolve;
     }
 
     /** The directories that contain the version's own files, whether their paths are linked or not. */

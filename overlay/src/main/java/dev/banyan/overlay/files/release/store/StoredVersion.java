@@ -55,7 +55,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
     /** Opens the version as the stream in which it arrived. The caller closes the stream. */
     public DirectoryContent open(FileOpener opener, CommitGuard.Step onResentUnchanged) throws IOException {
         return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, onResentUnchanged)
-                .withLocator(new SharedPaths(directory)::sentLocation, true);
+                .withLocator(new SharedPaths(directory)::locator, true);
     }
 
     public DirectoryContent open(FileOpener opener) throws IOException {
@@ -64,7 +64,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
 
     /** Opens the stream without checking modification times, for uses in which a digest verifies the content. */
     public DirectoryContent openIgnoringTimes(FileOpener opener) throws IOException {
-        return open(opener).withLocator(new SharedPaths(directory)::sentLocation, false);
+        return open(opener).withLocator(new SharedPaths(directory)::locator, false);
     }
 
     /** The directory or file to which the symbolic link must point while this version is the current one. */

@@ -12,6 +12,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -192,10 +193,15 @@ public final class UnsharedFiles {
 
     private boolean isAsSent(ManifestEntry entry, Path relative) throws IOException {
         Path path = filesRoot.resolve(relative);
-        if (copiedToSharedStorage.contains(relative) || !Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+        if (copiedToSharedStorage.contains(relative)) {
             return false;
         }
-        FileStatus status = FileStatus.of(path);
+        FileStatus status;
+        try {
+            status = FileStatus.of(path);
+        } catch (FileSystemException e) {
+            return false;
+        }
         return switch (entry.kind()) {
             case DIRECTORY -> status.type() == FileStatus.Type.DIRECTORY;
             case SYMBOLIC_LINK ->
