@@ -286,7 +286,8 @@ class RemotePortTest {
     void aFileThatWasSentToOtherMembersIsNotSearchedForChunks() throws IOException {
         String anywhere = cluster.grant("anywhere", "--names=keys", "--all-members", "--can=send");
         String database = cluster.grant("database", "--names=keys", "--where=role=db", "--can=send");
-        String file = Files.writeString(root.resolve("keys"), "k".repeat(1_100_000)).toString();
+        String file =
+                Files.writeString(root.resolve("keys"), "k".repeat(1_100_000)).toString();
         cluster.run("send", file, "--where", "role=web");
 
         await().untilAsserted(() ->
@@ -359,7 +360,8 @@ class RemotePortTest {
     void aFullDiskDoesNotNameItsContent() throws IOException {
         String token = cluster.grant("large", "--names=large*", WEB, ALL_VERBS);
         cluster.deploy("resident", "default", "1");
-        String file = Files.writeString(root.resolve("large"), "x".repeat(1_900_000)).toString();
+        String file =
+                Files.writeString(root.resolve("large"), "x".repeat(1_900_000)).toString();
         List<Response> uploads = Stream.of("a", "b", "c", "d", "e", "f", "g")
                 .map(name -> beginSend(token, "large." + name, 128))
                 .toList();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.Arrays;
 import dev.banyan.overlay.base.platform.ProcFiles;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.StorageSettings;
@@ -22,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
@@ -183,9 +183,9 @@ class UploadStoreTest {
     @Test
     void repeatedChunksAreAllCopiedFromOneOccurrence() throws IOException {
         byte[] data = new byte[9 * CHUNK];
-Arrays.fill(data, (byte) 1);
+        Arrays.fill(data, (byte) 1);
 
-assertThat(begin(CI, "app", data, Arrays.copyOf(data, CHUNK)).missingChunks().stream())
+        assertThat(begin(CI, "app", data, Arrays.copyOf(data, CHUNK)).missingChunks().stream())
                 .isEmpty();
     }
 
