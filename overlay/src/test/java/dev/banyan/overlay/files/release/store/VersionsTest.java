@@ -32,6 +32,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -89,7 +90,8 @@ class VersionsTest {
         send(1, 1);
         send(2, 1);
         assumeTrue(UnixAttributes.areSupported(in));
-        await().until(() -> System.identityHashCode(versions.get(1)) == System.identityHashCode(versions.get(1)));
+        IdentityHashMap<StoredVersion, Boolean> seen = new IdentityHashMap<>();
+        await().until(() -> seen.put(versions.get(1), true) != null);
         Path about = versions.get(1).directory().resolve("about");
         FileTime time = Files.getLastModifiedTime(about);
 
