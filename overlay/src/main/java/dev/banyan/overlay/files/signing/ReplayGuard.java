@@ -94,6 +94,7 @@ final class ReplayGuard {
         boolean covers(Position other) {
             return id.source().equalsIgnoreCase(other.id.source())
                     && keyId.equals(other.keyId)
+                    && id.incarnation() >= other.id.incarnation()
                     && sentMillis >= other.sentMillis
                     && !until.isBefore(other.until);
         }
@@ -183,7 +184,9 @@ final class ReplayGuard {
             } else if (readValid(MERGED, trust).stream()
                     .anyMatch(one ->
                             one.id().source().equalsIgnoreCase(signed.id().source())
-                                    && one.sentMillis() >= signed.sentMillis())) {
+                                    && (one.sentMillis() >= signed.sentMillis()
+                                            || one.id().incarnation()
+                                                    > signed.id().incarnation()))) {
                 throw StoreException.nameRefused("rejected as a possible replay: transfer " + signed.id()
                         + " started over a day ago; send it again if this is intended");
             }

@@ -138,6 +138,10 @@ class SourcePolicyTest {
                         () -> assertThat(signed.toFile().list()).hasSize(2).contains("merged"));
         assertThatThrownBy(() -> receive(build, old, old)).hasMessageContaining("rejected as a possible replay");
         assertThatThrownBy(() -> receive(build, recent, recent)).hasMessageContaining("rejected as a replay");
+        TransferHeader beforeClockChange =
+                header(4, 9, RecipientSet.ALL).withNameAndKind("old", new TransferKind.File(now.toEpochMilli()));
+        assertThatThrownBy(() -> receive(build, beforeClockChange, beforeClockChange))
+                .hasMessageContaining("rejected as a possible replay");
         TransferHeader slow = sentAt("old", 2, now.minus(Duration.ofHours(23)));
         receive(build, slow, slow);
         assertThat(commits).isEqualTo(3);
