@@ -80,7 +80,7 @@ final class Contacts {
     /** The other core nodes that have recently appeared in the cluster's list, or are in that list but unknown to the tree. */
     List<NodeId> recentOrUnknownMembers(long nowNanos, Predicate<NodeId> isUnknown) {
         boolean hasRecent = nowNanos < recentUntilNanos;
-        Set<NodeId> earlier = hasRecent ? new TreeSet<>(establishedMembers) : Set.of();
+        Set<NodeId> earlier = new TreeSet<>(hasRecent ? establishedMembers : List.of());
         return clusterList().stream()
                 .filter(member -> !member.name().equals(self.name()))
                 .filter(member -> (hasRecent && !earlier.contains(member)) || isUnknown.test(member))
