@@ -167,6 +167,7 @@ final class MemberFeatures {
                                 .poll(SIGNED_TOPICS, _ -> patterns, ANNOUNCEMENT_TIMEOUT, Optional.empty(), _ -> {}),
                         stored -> durableTopics.isStored(stored),
                         2 * topic.unfinishedLimitBytes(),
+                        topic.reassembledBytesMax(),
                         topic.lostLimit()));
     }
 

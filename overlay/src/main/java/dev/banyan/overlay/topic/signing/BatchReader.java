@@ -109,6 +109,13 @@ public final class BatchReader {
         return !held.isEmpty() && filledBytes == scannedBytes && held.stream().noneMatch(Held::beginsBatch);
     }
 
+    /** The body length that the incomplete message claims; 0 if no header of one has arrived. */
+    int incompleteBodyBytes() {
+        return filledBytes - scannedBytes < MessageFormat.HEADER_BYTES
+                ? 0
+                : MessageFormat.bodyBytes(ByteBuffer.wrap(buffer).getInt(scannedBytes));
+    }
+
     int bufferCapacityBytes() {
         return buffer.length;
     }
@@ -149,8 +156,7 @@ public final class BatchReader {
         held.clear();
         atBatchStart = false;
         if (filledBytes - scannedBytes >= MessageFormat.HEADER_BYTES) {
-            int body = MessageFormat.bodyBytes(ByteBuffer.wrap(buffer).getInt(scannedBytes));
-            skipBytes = (long) MessageFormat.HEADER_BYTES + body - (filledBytes - scannedBytes);
+            skipBytes = (long) MessageFormat.HEADER_BYTES + incompleteBodyBytes() - (filledBytes - scannedBytes);
             filledBytes = scannedBytes;
             number++;
             count++;

@@ -35,6 +35,7 @@ public final class SignedStreams implements LiveStreams {
      *     all members; completes when the members have responded or timed out
      * @param isStored whether a known node stores a topic
      * @param heldBytesMax bounds a subscription's messages that wait for a signature, unless its policy is to block
+     * @param messageBytesMax the longest message for which the heap has room
      * @param endedMax the number of ended streams that a subscription remembers
      */
     public record Wiring(
@@ -45,6 +46,7 @@ public final class SignedStreams implements LiveStreams {
             Function<byte[], CompletionStage<?>> announce,
             Function<String, CompletionStage<Boolean>> isStored,
             long heldBytesMax,
+            long messageBytesMax,
             int endedMax) {}
 
     /**
@@ -97,6 +99,7 @@ public final class SignedStreams implements LiveStreams {
                                 : Long.MIN_VALUE,
                         this::announceOnce,
                         policy == SlowPolicy.BLOCK ? BLOCKING_HELD_BYTES_MAX : wiring.heldBytesMax(),
+                        wiring.messageBytesMax(),
                         wiring.endedMax(),
                         new SerialExecutor(ListenerThreads.POOL)),
                 listener,

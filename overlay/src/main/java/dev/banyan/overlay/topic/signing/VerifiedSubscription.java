@@ -41,6 +41,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
      *     subscription asks for past messages
      * @param announced completes when the publishers know that they must sign
      * @param heldBytesMax the limit on the buffers, over all streams, of messages that wait for a signature
+     * @param messageBytesMax a longer message is dropped when its header arrives
      * @param endedMax the number of ended streams that are remembered
      */
     record Wiring(
@@ -49,6 +50,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             long earliestMicros,
             Supplier<CompletionStage<?>> announced,
             long heldBytesMax,
+            long messageBytesMax,
             int endedMax,
             Executor serial) {}
 
@@ -203,6 +205,12 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                 state,
                 () -> state.reader.add(
                         bytes.array(), bytes.arrayOffset() + bytes.readerIndex(), bytes.readableBytes()));
+        if (state.reader.incompleteBodyBytes() > wiring.messageBytesMax()) {
+            withAccounting(
+                    state,
+                    () -> state.reader.rejectAll(
+                            "it is longer than " + wiring.messageBytesMax() + " bytes; raise -Xmx"));
+        }
         startSignatureTimer(state);
         if (heldBytes > wiring.heldBytesMax()) {
             StreamState largest = Stream.concat(openStreams.values().stream(), endedStreams.values().stream())

@@ -56,6 +56,7 @@ class VerifiedSubscriptionTest {
                         topic.micros - TimeUnit.MICROSECONDS.convert(SKEW),
                         () -> CompletableFuture.completedFuture(true),
                         HELD_BYTES_MAX,
+                        3 * HELD_BYTES_MAX,
                         2,
                         serial),
                 new Listener(),
@@ -302,6 +303,18 @@ class VerifiedSubscriptionTest {
         assertThat(credit).isEqualTo(100 + huge.length - 1);
 
         send(new byte[] {'x'});
+        send(topic.batch(0, "a"));
+        assertThat(heard).containsExactly("1 a");
+    }
+
+    @Test
+    void aMessageBeyondTheHeapIsDroppedWhenItsHeaderArrives() {
+        byte[] huge = topic.unsigned("x".repeat(4 * HELD_BYTES_MAX));
+
+        send(Arrays.copyOf(huge, 100));
+        assertThat(topic.rejections()).isEqualTo(1);
+
+        send(Arrays.copyOfRange(huge, 100, huge.length));
         send(topic.batch(0, "a"));
         assertThat(heard).containsExactly("1 a");
     }
