@@ -8,7 +8,6 @@ import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.engine.live.MessageFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +63,7 @@ final class DeadLetters {
         copy(provenance, values);
         try {
             Headers all = Headers.of(values);
-            long bytes = (long) MessageFormat.HEADER_BYTES + HeaderBlock.encode(all).length + original.body().length;
+            long bytes = (long) HeaderBlock.encode(all).length + original.body().length;
             return bytes <= messageBytesMax ? all : originalHeaders;
         } catch (IllegalArgumentException beyondLimit) {
             return originalHeaders;

@@ -30,11 +30,11 @@ record OutgoingMessage(byte[] headers, ByteBuffer value, int bytes) {
                     e);
         }
         byte[] block = HeaderBlock.encode(headers);
-        long bytes = (long) MessageFormat.HEADER_BYTES + block.length + encoded.remaining();
+        long bytes = (long) block.length + encoded.remaining();
         if (bytes > wiring.settings().messageBytesMax()) {
             checkLarge(wiring, bytes);
         }
-        return new OutgoingMessage(block, encoded, (int) bytes);
+        return new OutgoingMessage(block, encoded, MessageFormat.HEADER_BYTES + (int) bytes);
     }
 
     private static void checkLarge(TopicWiring wiring, long bytes) {

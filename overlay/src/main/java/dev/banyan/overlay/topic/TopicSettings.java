@@ -20,7 +20,7 @@ import java.time.Duration;
  * @param slowGrantNanos the minimum interval between such small grants
  * @param unfinishedLimitBytes a subscription's memory for reassembling fragmented messages; at least {@code messageBytesMax}
  * @param reassembledBytesMax the longest message for which this JVM's heap has room; a longer one becomes a gap
- * @param messageBytesMax the length of a message, including its headers and framing, that every member and store accepts
+ * @param messageBytesMax the length of a message, including its headers, that every member and store accepts
  * @param largeMessageBytesMax likewise, on a topic without stores while no member runs Banyan 0.3.0
  * @param streamLimit the maximum number of this node's open publishers
  * @param receiptLimit the maximum number of pending receipts per publisher

@@ -18,7 +18,6 @@ import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.engine.live.MessageFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,7 +168,7 @@ class DeliveryLimitTest {
     @Test
     void aMessageWithoutRoomForMoreHeadersMovesWholeAndWithoutAForgedOrigin() {
         Headers large = Headers.of("large", "x".repeat(Headers.BYTES_MAX - 40));
-        String longest = "x".repeat(nodes.node("a").settings().topic().messageBytesMax() - MessageFormat.HEADER_BYTES);
+        String longest = "x".repeat(nodes.node("a").settings().topic().messageBytesMax());
         store("headers", large.with(DeliveryLimit.TOPIC, "no"), "poison");
         store("body", Headers.NONE, longest);
 

@@ -106,7 +106,7 @@ class SharedPublishersTest extends SmallBufferTopic {
 
     @Test
     void aValueThatIsTooLargeThrowsAndOpensNoPublisher() {
-        String value = "x".repeat(ManualRuntime.settings().largeMessageBytesMax());
+        String value = "x".repeat(ManualRuntime.settings().largeMessageBytesMax() + 1);
 
         assertThatThrownBy(() -> topic.publish(value))
                 .isInstanceOfSatisfying(

@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.io.IOException;
 import java.time.Duration;
@@ -125,13 +126,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
         if (message instanceof HttpRequest request) {
             incoming = request;
+            bodies.begin(request.decoderResult().isFailure() ? 0 : HttpUtil.getContentLength(request, 0L));
         }
         if (message instanceof HttpContent part) {
             bodies.append(part.content());
         }
         HttpRequest request = incoming;
         boolean isMalformed = message.decoderResult().isFailure();
-        if (request == null || !(isMalformed || message instanceof LastHttpContent)) {
+        // A body that is too large is refused at once, and its rest is discarded until the request timeout.
+        if (request == null || !(isMalformed || bodies.hasOverflowed() || message instanceof LastHttpContent)) {
             return;
         }
         incoming = null;
@@ -184,7 +187,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void endOnEventLoop(HttpExchange exchange, boolean isComplete) {
         try {
             channel.eventLoop().execute(() -> {
-                exchange.requestBody().ifPresent(body -> bodies.release(body.length));
+                bodies.release(exchange.requestBody().length);
                 exchange.end(isComplete);
                 dispatchNextOrIdle();
             });

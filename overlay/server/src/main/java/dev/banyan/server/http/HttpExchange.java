@@ -25,6 +25,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -124,9 +125,8 @@ public final class HttpExchange implements Exchange {
         return request.headers().getAll(name);
     }
 
-    /** The request body; absent only if it exceeded {@link #BODY_BYTES_MAX} or the server's budget for bodies. */
-    public Optional<byte[]> requestBody() {
-        return requestBody;
+    public byte[] requestBody() {
+        return requestBody.orElse(new byte[0]);
     }
 
     public Set<String> headerNames() {
@@ -272,6 +272,14 @@ public final class HttpExchange implements Exchange {
     /** Parses the request target. If the request is invalid, responds with an error and returns true. */
     boolean rejectIfMalformed() throws IOException {
         Throwable fault = request.decoderResult().cause();
+        if (fault == null && requestBody.isEmpty()) {
+            // A client that waits for permission will not send the body that the decoder expects.
+            keepAlive &= !HttpUtil.is100ContinueExpected(request);
+            response.headers().set(HttpHeaderNames.CONTENT_TYPE, "text/plain");
+            String text = "the request body exceeds " + BODY_BYTES_MAX + " bytes or this port's free buffers\n";
+            respond(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE.code(), text.getBytes(StandardCharsets.US_ASCII));
+            return true;
+        }
         if (fault == null && parseTarget()) {
             return false;
         }

@@ -13,13 +13,23 @@ final class RequestBodies {
     static final int TOTAL_BYTES_MAX = 16 << 20;
 
     private final Semaphore budget;
-    /** The body that is being received; null once it has exceeded the size limit or the budget. */
-    private @Nullable ByteArrayOutputStream incoming = new ByteArrayOutputStream();
+    /** The body that is being received; null once it is taken, or has exceeded the size limit or the budget. */
+    private @Nullable ByteArrayOutputStream incoming;
 
     private int heldBytes;
 
     RequestBodies(Semaphore budget) {
         this.budget = budget;
+    }
+
+    /** Whether the current body is too large to be buffered. */
+    boolean hasOverflowed() {
+        return incoming == null;
+    }
+
+    /** Starts a body, whose length is 0 if it is unknown. */
+    void begin(long announcedBytes) {
+        incoming = announcedBytes > HttpExchange.BODY_BYTES_MAX ? null : new ByteArrayOutputStream();
     }
 
     void append(ByteBuf part) {
@@ -38,12 +48,12 @@ final class RequestBodies {
     }
 
     /**
-     * Returns the current body, or empty if it did not fit, and starts a new one. The returned bytes count against the
+     * Returns the current body, or empty if it did not fit. The returned bytes count against the
      * budget until {@link #release}.
      */
     Optional<byte[]> take() {
         Optional<byte[]> body = Optional.ofNullable(incoming).map(ByteArrayOutputStream::toByteArray);
-        incoming = new ByteArrayOutputStream();
+        incoming = null;
         return body;
     }
 

@@ -115,6 +115,21 @@ class HttpServerTest {
     }
 
     @Test
+    void refusesAnOversizedBodyWithoutWaitingForItsEnd() throws IOException {
+        start(GENEROUS, ECHO);
+        int bytes = HttpExchange.BODY_BYTES_MAX + 1;
+        String announced = "POST / HTTP/1.1\r\nContent-Length: " + bytes + "\r\n";
+        String chunked = "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nfffffff\r\n" + "x".repeat(bytes);
+
+        assertThat(untilClosed(send(announced + "Expect: 100-continue\r\n\r\n")))
+                .startsWith("HTTP/1.1 413");
+        assertThat(send(chunked).getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 413");
+        assertThat(untilClosed(send(announced + "\r\n" + "x".repeat(bytes) + LAST)))
+                .startsWith("HTTP/1.1 413")
+                .endsWith("/last");
+    }
+
+    @Test
     void closingReleasesThePortAtOnce() throws IOException {
         start(GENEROUS, ECHO);
         for (int i = 0; i < 200; i++) {

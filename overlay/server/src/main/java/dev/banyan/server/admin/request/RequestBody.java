@@ -24,4 +24,10 @@ import java.lang.annotation.Target;
 
     /** Whether a request without a body is equivalent to an empty object. */
     boolean optional() default false;
+
+    /** The maximum length of each list. */
+    int elementsMax() default Integer.MAX_VALUE;
+
+    /** The maximum number of JSON values at all levels, which bounds the memory of the parsed body. */
+    int valuesMax() default 150_000;
 }

@@ -1,6 +1,9 @@
 package dev.banyan.server.admin.request;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -101,6 +104,7 @@ public final class RequestReader {
             return MAPPER.createObjectNode();
         }
         try {
+            checkLimits(body);
             JsonNode tree = MAPPER.readTree(body);
             if (!tree.isObject()) {
                 throw invalid(requestType, "the body is not a JSON object");
@@ -111,6 +115,27 @@ public final class RequestReader {
             throw invalid(requestType, "the body is not JSON: " + cause);
         } catch (IOException e) {
             throw invalid(requestType, "the body is not JSON: invalid UTF-8");
+        }
+    }
+
+    /** Scans the body without keeping anything, because its tree can be 50 times as large. */
+    private void checkLimits(byte[] body) throws IOException {
+        RequestBody limits = requestType.getAnnotation(RequestBody.class);
+        try (JsonParser parser = MAPPER.createParser(body)) {
+            int valueCount = 0;
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                JsonStreamContext parent = parser.getParsingContext();
+                if (parent.inArray() && parent.getEntryCount() > limits.elementsMax()) {
+                    throw invalid(
+                            requestType,
+                            "a list has more than " + limits.elementsMax() + " elements; split the request");
+                }
+                if ((token.isScalarValue() || token.isStructStart()) && ++valueCount > limits.valuesMax()) {
+                    throw invalid(
+                            requestType,
+                            "the body has more than " + limits.valuesMax() + " JSON values; split the request");
+                }
+            }
         }
     }
 

@@ -48,7 +48,9 @@ public final class StorageBodies {
     @RequestBody(
             usage =
                     "send {\"name\": \"model\", \"files\": [{\"url\": \"https://host/file\"}]}; optional fields: \"version\","
-                            + " \"to\" and \"where\", and for a file \"digest\", \"bytes\" and \"headers\"")
+                            + " \"to\" and \"where\", and for a file \"digest\", \"bytes\" and \"headers\"",
+            elementsMax = Pins.ENTRIES_MAX,
+            valuesMax = 8 * Pins.ENTRIES_MAX)
     public record PinRequest(String name, Optional<String> version, List<File> files, RecipientFields recipients) {
         /** A file to pin. With a digest and a length, its origin is not contacted. */
         public record File(DownloadFields download, Optional<Long> bytes) {
@@ -68,9 +70,8 @@ public final class StorageBodies {
 
         /** Returns the validated files. */
         public List<Preloads.Item> items() {
-            if (files.isEmpty()
-                    || files.size() > Pins.ENTRIES_MAX
-                    || files.stream().anyMatch(file -> file.bytes().orElse(0L) < 0)) {
+            if (files.isEmpty() || files.stream().anyMatch(file -> file.bytes().orElse(0L) < 0)) {
+
                 throw invalid(
                         getClass(), "'files' needs 1 to " + Pins.ENTRIES_MAX + " elements, without negative lengths");
             }

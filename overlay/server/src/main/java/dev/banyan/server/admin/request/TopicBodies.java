@@ -16,9 +16,9 @@ public final class TopicBodies {
     /** The body of {@code POST /v1/topics/TOPIC/batch}. */
     @RequestBody(
             usage =
-                    "send {\"messages\": [{\"value\": \"any text\", \"headers\": {\"name\": \"text\"}}, {\"base64\": \"/w==\"}]}")
+                    "send {\"messages\": [{\"value\": \"any text\", \"headers\": {\"name\": \"text\"}}, {\"base64\": \"/w==\"}]}",
+            elementsMax = 10_000)
     public record BatchRequest(List<BatchRequest.Entry> messages) {
-        private static final int MESSAGES_MAX = 10_000;
 
         /** A message, with either a text or a binary payload. */
         public record Entry(Optional<String> value, Optional<String> base64, Optional<Map<String, String>> headers) {
@@ -41,8 +41,8 @@ public final class TopicBodies {
 
         /** Returns the messages after validating their number. */
         public List<Entry> checkedMessages() {
-            if (messages.isEmpty() || messages.size() > MESSAGES_MAX) {
-                throw invalid(getClass(), "'messages' must be a list of 1 to " + MESSAGES_MAX + " messages");
+            if (messages.isEmpty()) {
+                throw invalid(getClass(), "'messages' must have at least one message");
             }
             return messages;
         }

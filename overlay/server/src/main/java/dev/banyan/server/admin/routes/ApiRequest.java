@@ -8,12 +8,16 @@ import dev.banyan.server.admin.request.RequestReader;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import scala.Option;
 
 /**
  * A request that matches an {@link ApiRoute}. A handler that takes this type can serve the admin port and the remote
@@ -21,6 +25,9 @@ import org.apache.pekko.http.javadsl.server.Route;
  * compiler keeps it off the remote port.
  */
 abstract class ApiRequest {
+    /** A smaller body is bounded by the number of connections instead of {@link PortRoutes#bodyBytes}. */
+    private static final int UNRESERVED_BYTES_MAX = 64 << 10;
+
     final HttpRequest http;
     final ApiRoute route;
     final Map<String, String> pathVariables;
@@ -62,13 +69,28 @@ abstract class ApiRequest {
 
     /** Buffers the body, then runs {@code next}. The size limit is the route's, or else {@link HttpSettings}'s. */
     Route readBodyThen(Supplier<Route> next) {
-        HttpEntity entity =
-                route.bodyBytesMax.<HttpEntity>map(http.entity()::withSizeLimit).orElse(http.entity());
-        return onSuccess(
-                entity.toStrict(port().settings.requestTimeout().toMillis(), Long.MAX_VALUE, port().system), strict -> {
-                    body = strict.getData().toArray();
-                    return next.get();
-                });
+        long max = route.bodyBytesMax.orElse((long) port().settings.requestLimitBytes());
+        long bytes = http.entity().getContentLengthOption().orElse(max);
+        if (bytes > max) {
+            throw new EntityStreamSizeException(max, Option.empty());
+        }
+        int reserved = bytes > UNRESERVED_BYTES_MAX ? (int) bytes : 0;
+        if (!port().bodyBytes.tryAcquire(reserved)) {
+            throw new RefusedException(
+                    StatusCodes.SERVICE_UNAVAILABLE,
+                    "the node is receiving too many large requests at once; retry later");
+        }
+        CompletionStage<Route> handled = CompletableFuture.completedFuture(http.entity())
+                .thenCompose(entity -> entity.withSizeLimit(max)
+                        .toStrict(port().settings.requestTimeout().toMillis(), Long.MAX_VALUE, port().system))
+                .thenApplyAsync(
+                        strict -> {
+                            body = strict.getData().toArrayUnsafe();
+                            return next.get();
+                        },
+                        port().system.executionContext())
+                .whenComplete((_, _) -> port().bodyBytes.release(reserved));
+        return onSuccess(handled, result -> result);
     }
 
     /** Returns the body; empty if {@link #readBodyThen} was not called, as for a streamed route. */

@@ -125,10 +125,13 @@ final class ErrorResponses {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    private static HttpResponse bodyTooLarge(AdminSettings settings) {
+    private static HttpResponse bodyTooLarge(long limit, AdminSettings settings) {
         return Responses.error(
                 StatusCodes.CONTENT_TOO_LARGE,
-                "the body exceeds " + settings.requestLimitBytes() + " bytes (banyan.admin.request-limit)");
+                "the body exceeds " + limit + " bytes"
+                        + (limit == settings.requestLimitBytes()
+                                ? " (banyan.admin.request-limit)"
+                                : "; split the request"));
     }
 
     private static HttpResponse ofOverlayException(OverlayException refusal) {
@@ -184,7 +187,7 @@ final class ErrorResponses {
                         e -> complete(Responses.error(StatusCodes.BAD_REQUEST, String.valueOf(e.getMessage()))))
                 .match(RefusedException.class, e -> complete(e.response()))
                 .match(OverlayException.class, e -> complete(ofOverlayException(e)))
-                .match(EntityStreamSizeException.class, _ -> complete(bodyTooLarge(settings)))
+                .match(EntityStreamSizeException.class, e -> complete(bodyTooLarge(e.limit(), settings)))
                 .match(
                         TimeoutException.class,
                         _ -> complete(Responses.error(

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -27,6 +28,9 @@ abstract class PortRoutes extends AllDirectives {
     final PortGate gate;
     final OpenStreams streams;
     final DeferredResponses deferredResponses;
+
+    /** The memory for large bodies that are being received or parsed. It has room for the largest. */
+    final Semaphore bodyBytes = new Semaphore((int) StorageRoutes.PIN_REQUEST_BYTES_MAX);
 
     PortRoutes(
             ActorSystem<?> system, AdminSettings settings, AdminBackend backend, PortGate gate, OpenStreams streams) {

@@ -1,7 +1,6 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Headers;
-import dev.banyan.overlay.engine.live.MessageFormat;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RequestReader;
 import dev.banyan.server.admin.request.TopicBodies.BatchRequest;
@@ -20,7 +19,14 @@ import org.apache.pekko.util.ByteString;
 
 /** A message that a client has sent in the body of a POST request, to be published to a topic. */
 record PostedMessage(ByteString value, Headers headers) {
-    private static final int HEADER_OVERHEAD_BYTES = 8;
+    private static final int HEADER_OVERHEAD_BYTES = 6;
+
+    /** The approximate heap that a message or a header of a batch takes beyond its content. */
+    private static final int OBJECT_BYTES = 200;
+
+    /** Limits the headers of a batch, including each copy of the request's own that its messages get. */
+    private static final int BATCH_HEADERS_MAX = 100_000;
+
     private static final String HEADER_PREFIX = "banyan-header-";
     private static final String TRACE_PARENT = "traceparent";
     private static final String TRACE_STATE = "tracestate";
@@ -40,6 +46,14 @@ record PostedMessage(ByteString value, Headers headers) {
                 RequestReader.read(body.toArray(), BatchRequest.class).checkedMessages();
         Headers common = headersWithTrace(request);
         List<PostedMessage> messages = new ArrayList<>();
+        if (entries.stream()
+                        .mapToInt(entry -> common.names().size()
+                                + entry.headers().map(Map::size).orElse(0))
+                        .sum()
+                > BATCH_HEADERS_MAX) {
+            throw new BadRequestException(
+                    "the messages have more than " + BATCH_HEADERS_MAX + " headers in total; split the batch");
+        }
         for (BatchRequest.Entry entry : entries) {
             Headers headers = common;
             for (Map.Entry<String, String> header :
@@ -118,10 +132,20 @@ record PostedMessage(ByteString value, Headers headers) {
         }
     }
 
-    /** An upper bound on the encoded size, without a list of recipients. */
+    /** The size that counts against the limit of a message, without a list of recipients. */
     int bytes() {
-        return MessageFormat.HEADER_BYTES
-                + value.size()
+        return bytes(value.size(), headers);
+    }
+
+    /** The approximate heap of the objects that a batch needs for this message. */
+    long objectBytes() {
+        return OBJECT_BYTES * (1L + headers.names().size());
+    }
+
+    /** The encoded size of a value with its headers. */
+    static int bytes(int valueBytes, Headers headers) {
+        return valueBytes
+                + (headers.isEmpty() ? 0 : Short.BYTES)
                 + headers.names().stream()
                         .mapToInt(name -> HEADER_OVERHEAD_BYTES
                                 + name.getBytes(StandardCharsets.UTF_8).length

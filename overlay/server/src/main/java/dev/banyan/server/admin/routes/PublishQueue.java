@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.engine.live.MessageFormat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,7 @@ final class PublishQueue {
                 continue;
             }
             PostedMessage message = batch.messages.get(batch.receipts.size());
-            int bytes = message.bytes() + overheadBytes;
+            int bytes = MessageFormat.HEADER_BYTES + message.bytes() + overheadBytes;
             if (unacknowledgedBytes > 0 && unacknowledgedBytes + bytes > bufferBytes) {
                 return;
             }

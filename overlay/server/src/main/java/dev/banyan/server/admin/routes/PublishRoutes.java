@@ -44,7 +44,7 @@ final class PublishRoutes extends AllDirectives {
     /** Maximum number of POST requests in progress. */
     static final int REQUESTS_MAX = 256;
 
-    /** Maximum total body size of the POST requests in progress. A request may exceed it if it is the only one. */
+    /** Maximum memory of the POST requests in progress: bodies, and the objects of batches. A request may exceed it if it is the only one. */
     private static final long TOTAL_BODY_BYTES_MAX = 64L << 20;
 
     private static final int KEY_LENGTH_MAX = 255;
@@ -92,24 +92,45 @@ final class PublishRoutes extends AllDirectives {
             throw tooLarge();
         }
         return withoutRequestTimeout(() -> {
-            reserveBudget(access, bytes);
+            AtomicLong reserved = new AtomicLong();
+            reserveBudget(access, reserved, 1, bytes);
             CompletionStage<HttpResponse> response = CompletableFuture.completedFuture(request.entity())
                     .thenCompose(entity -> entity.withSizeLimit(max)
                             .toStrict(settings.requestTimeout().toMillis(), Long.MAX_VALUE, system))
                     .exceptionallyCompose(failure -> CompletableFuture.failedStage(
                             ErrorResponses.unwrap(failure) instanceof EntityStreamSizeException ? tooLarge() : failure))
                     .thenComposeAsync(
-                            body -> publishOnce(request, access, target, batch, body.getData()),
+                            strict -> {
+                                ByteString body = strict.getData();
+                                List<PostedMessage> messages = batch
+                                        ? PostedMessage.batch(request, body)
+                                        : PostedMessage.single(request, body);
+                                if (batch) {
+                                    reserveBudget(
+                                            access,
+                                            reserved,
+                                            0,
+                                            body.size()
+                                                    + messages.stream()
+                                                            .mapToLong(PostedMessage::objectBytes)
+                                                            .sum());
+                                }
+                                return publishOnce(request, access, target, batch, body, messages);
+                            },
                             system.executionContext())
-                    .whenComplete((_, _) -> releaseBudget(access, bytes));
+                    .whenComplete((_, _) -> releaseBudget(access, reserved.get()));
             return onSuccess(response, this::complete);
         });
     }
 
     /** Publishes the body, unless the request has an idempotency key under which it was already published. */
     private CompletionStage<HttpResponse> publishOnce(
-            HttpRequest request, TopicAccess access, PublishTarget target, boolean batch, ByteString body) {
-        List<PostedMessage> messages = batch ? PostedMessage.batch(request, body) : PostedMessage.single(request, body);
+            HttpRequest request,
+            TopicAccess access,
+            PublishTarget target,
+            boolean batch,
+            ByteString body,
+            List<PostedMessage> messages) {
         if (messages.stream().mapToLong(PostedMessage::bytes).sum() > backend.messageBytesMax()) {
             throw tooLarge();
         }
@@ -153,7 +174,10 @@ final class PublishRoutes extends AllDirectives {
     /** Checks the sizes again, because the idempotency header that the node adds counts towards the size of a message. */
     private List<PostedMessage> recheckMessageSizes(List<PostedMessage> messages) {
         if (messages.stream().anyMatch(message -> message.bytes() > backend.messageBytesMax())) {
-            throw tooLarge();
+            throw new RefusedException(
+                    StatusCodes.CONTENT_TOO_LARGE,
+                    "with the header that the Idempotency-Key adds, a message exceeds " + backend.messageBytesMax()
+                            + " bytes, a quarter of banyan.live.window; split it, or send it as a file");
         }
         return messages;
     }
@@ -176,15 +200,18 @@ final class PublishRoutes extends AllDirectives {
                 .orElseGet(() -> Responses.json(StatusCodes.OK, PostReceipt.of(outcome.receipts(), target.copies())));
     }
 
-    private synchronized void reserveBudget(TopicAccess access, long bytes) {
-        if (!requestBudget.hasRoom(access, 1) || !bodyByteBudget.hasRoom(access, bytes)) {
+    /** Counts further requests, and replaces a request's {@code reserved} bytes. */
+    private synchronized void reserveBudget(TopicAccess access, AtomicLong reserved, int requests, long bytes) {
+        bodyByteBudget.release(access, reserved.getAndSet(0));
+        if ((requests > 0 && !requestBudget.hasRoom(access, requests)) || !bodyByteBudget.hasRoom(access, bytes)) {
             throw new RefusedException(
                     StatusCodes.SERVICE_UNAVAILABLE,
                     "nothing was published, because the limit of " + REQUESTS_MAX + " requests or "
                             + TOTAL_BODY_BYTES_MAX
                             + " bytes in progress, or this token's share of it, is reached; retry later");
         }
-        requestBudget.take(access, 1);
+        requestBudget.take(access, requests);
+        reserved.set(bytes);
         bodyByteBudget.take(access, bytes);
     }
 

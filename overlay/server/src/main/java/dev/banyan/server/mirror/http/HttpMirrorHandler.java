@@ -55,12 +55,6 @@ record HttpMirrorHandler(
                     "request loop: use the origin's URL in banyan.mirror.http and with 'banyan get'");
         } else if (uri.isEmpty()) {
             reject(exchange, Status.BAD_REQUEST, "the request target must be a path without '..' segments");
-        } else if (exchange.requestBody().isEmpty()) {
-            reject(
-                    exchange,
-                    Status.CONTENT_TOO_LARGE,
-                    "the request body exceeds " + HttpExchange.BODY_BYTES_MAX
-                            + " bytes or the mirror's free buffers; send it to the origin");
         } else {
             serve(exchange, uri.get());
         }

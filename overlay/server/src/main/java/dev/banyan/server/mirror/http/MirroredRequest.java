@@ -196,7 +196,7 @@ final class MirroredRequest {
     private OriginResponse callOrigin(String method, Map<String, String> extra) throws OriginException {
         if (method.equals("POST")) {
             extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Content-Type", "Content-Encoding")));
-            return origin.post(request, extra, exchange.requestBody().orElseThrow());
+            return origin.post(request, extra, exchange.requestBody());
         }
         if (!method.equals("HEAD")) {
             return origin.send(request, method, extra);
