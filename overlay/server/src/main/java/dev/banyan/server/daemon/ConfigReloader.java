@@ -2,6 +2,7 @@ package dev.banyan.server.daemon;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -102,7 +104,7 @@ final class ConfigReloader {
         Set<String> reloadable = new TreeSet<>();
         Set<String> needRestart = new TreeSet<>();
         Stream.concat(currentValues.keySet().stream(), newValues.keySet().stream())
-                .filter(key -> !Objects.equals(currentValues.get(key), newValues.get(key)))
+                .filter(key -> !Objects.equals(formatValue(currentValues.get(key)), formatValue(newValues.get(key))))
                 .forEach(key -> (isReloadable(key, certificates.isPresent()) ? reloadable : needRestart).add(key));
         ReloadReport report = new ReloadReport(
                 Stream.concat(changes(reloadable, newValues).stream(), topicTokens.replace(tokens).stream())
@@ -174,10 +176,16 @@ final class ConfigReloader {
     }
 
     private static @Nullable String formatValue(@Nullable ConfigValue value) {
-        return value == null
-                ? null
-                : value.valueType() == ConfigValueType.STRING
-                        ? String.valueOf(value.unwrapped())
-                        : value.render(ConfigRenderOptions.concise());
+        return value == null ? null : value.unwrapped() instanceof String text ? text : render(value);
+    }
+
+    /** Keeps numbers as they were written, because a setting that is text, such as a label, distinguishes 2.1 from 2.10. */
+    private static String render(ConfigValue value) {
+        if (value instanceof ConfigList list) {
+            return list.stream().map(ConfigReloader::render).collect(Collectors.joining(",", "[", "]"));
+        }
+        return value.valueType() == ConfigValueType.NUMBER
+                ? value.atKey("number").getString("number")
+                : value.render(ConfigRenderOptions.concise());
     }
 }
