@@ -18,18 +18,14 @@ final class ConsoleScreen implements Screen {
     public void print(Tone tone, String line) {
         if (toStderr) {
             console.note(line);
-        } else {
-            console.print(coloured(tone, line));
+            return;
         }
-    }
-
-    private String coloured(Tone tone, String line) {
-        return switch (tone) {
-            case PLAIN -> line;
-            case GOOD -> console.styled("fg(green)", line);
-            case BAD -> console.styled("fg(red)", line);
-            case FAINT -> console.styled("faint", line);
-        };
+        switch (tone) {
+            case PLAIN -> console.print(line);
+            case GOOD -> console.printStyled("fg(green)", line);
+            case BAD -> console.printStyled("fg(red)", line);
+            case FAINT -> console.printStyled("faint", line);
+        }
     }
 
     @Override

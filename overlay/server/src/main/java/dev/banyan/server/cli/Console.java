@@ -25,6 +25,7 @@ import java.util.Properties;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Help.Ansi;
 
 /**
@@ -191,9 +192,23 @@ public final class Console {
         return Ansi.Style.on(styles) + text + Ansi.Style.off(styles);
     }
 
-    /** Writes one line of the result to stdout. */
+    /** Writes one line of the result to stdout, made {@linkplain Format#printable printable}, because it may quote other members. */
     public void print(String line) {
-        writeLine(out, line, features.outTerminal());
+        writeLine(out, Format.printable(line), features.outTerminal());
+    }
+
+    /** As {@link #print(String)}, and {@link #styled}. */
+    public void printStyled(String style, String line) {
+        writeLine(out, styled(style, Format.printable(line)), features.outTerminal());
+    }
+
+    /** Writes a text of any number of lines, and a line end. Only a terminal gets its control characters escaped. */
+    public void printExact(String text) {
+        if (features.outTerminal()) {
+            Stream.of(text.split("\r?\n", -1)).forEach(this::print);
+        } else {
+            writeLine(out, text, false);
+        }
     }
 
     /**
@@ -272,9 +287,9 @@ public final class Console {
         return ascii.toString();
     }
 
-    /** Writes one line that is not part of the result to stderr. */
+    /** Writes one line that is not part of the result to stderr, made {@linkplain Format#printable printable}. */
     public void note(String line) {
-        writeLine(err, line, features.errTerminal());
+        writeLine(err, Format.printable(line), features.errTerminal());
     }
 
     /** Writes an error message to stderr. */

@@ -4,6 +4,8 @@ import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.text.ShellWord;
 import java.io.File;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +96,9 @@ public final class Failures {
             console.error(withCause(error) + (withStackTrace ? "" : " (--verbose shows the stack trace)"));
         }
         if (withStackTrace) {
-            error.printStackTrace(console.errWriter());
+            StringWriter trace = new StringWriter();
+            error.printStackTrace(new PrintWriter(trace));
+            trace.toString().lines().forEach(console::note);
         }
         return exitCode;
     }

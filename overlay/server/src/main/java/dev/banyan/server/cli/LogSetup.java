@@ -11,12 +11,14 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import dev.banyan.server.cli.text.Format;
 import java.io.File;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -79,8 +81,16 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             String level = event.getLevel().toString();
             String logger = event.getLoggerName();
             return TIME.format(event.getInstant()) + " " + level + " ".repeat(LEVEL_COLUMNS - level.length())
-                    + logger.substring(logger.lastIndexOf('.') + 1) + " - " + event.getFormattedMessage()
-                    + System.lineSeparator() + ThrowableProxyUtil.asString(event.getThrowableProxy());
+                    + logger.substring(logger.lastIndexOf('.') + 1) + " - "
+                    + printable(event.getFormattedMessage() + "\n", "  ")
+                    + printable(ThrowableProxyUtil.asString(event.getThrowableProxy()), "");
+        }
+
+        /** Indents further lines, so that a message that quotes another member cannot pass for two entries. */
+        private static String printable(String text, String indent) {
+            return text.lines()
+                    .map(line -> Format.printable(line) + System.lineSeparator())
+                    .collect(Collectors.joining(indent));
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli;
 
+import dev.banyan.server.cli.text.Format;
 import java.io.PrintStream;
 import java.time.Duration;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;
@@ -37,7 +38,7 @@ final class ProgressLine implements Progress {
         this.renderer = renderer;
         consumer = new CloseOnceConsumer(terminal, columns - 1);
         bar = new ProgressBarBuilder()
-                .setTaskName(task)
+                .setTaskName(Format.printable(task))
                 .setInitialMax(total)
                 .setRenderer(renderer)
                 .setUpdateIntervalMillis(UPDATE_MILLIS)
@@ -64,7 +65,7 @@ final class ProgressLine implements Progress {
 
     @Override
     public void setRemark(String remark) {
-        bar.setExtraMessage(remark);
+        bar.setExtraMessage(Format.printable(remark));
     }
 
     @Override

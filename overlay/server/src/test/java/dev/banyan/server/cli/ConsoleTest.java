@@ -18,6 +18,28 @@ class ConsoleTest {
     record Result(int nodes, String file, List<Double> delays) {}
 
     @Test
+    void aLineCannotControlATerminalOrBecomeTwo() {
+        RecordedConsole recorded = RecordedConsole.piped();
+        recorded.console().print("a\u001b[2J\nn7\u009b\r");
+        recorded.console().note("b\u0007\nbanyan: done");
+        recorded.console().printJson("\u009b");
+
+        assertThat(recorded.out().lines()).containsExactly("a\\u001b[2J\\nn7\\u009b\\r", "\"\\u009b\"");
+        assertThat(recorded.err().lines()).containsExactly("b\\u0007\\nbanyan: done");
+    }
+
+    @Test
+    void aValueIsExactInAPipeAndEscapedOnATerminal() {
+        RecordedConsole piped = RecordedConsole.piped();
+        RecordedConsole watched = RecordedConsole.watched(false);
+        piped.console().printExact("a\u001b[2J\r\nb");
+        watched.console().printExact("a\u001b[2J\r\nb");
+
+        assertThat(piped.out()).isEqualTo("a\u001b[2J\r\nb" + System.lineSeparator());
+        assertThat(watched.out().lines()).containsExactly("a\\u001b[2J", "b");
+    }
+
+    @Test
     void nobodyWatchesUnlessTheLauncherSaysSo() {
         Console console = console(new Properties(), Map.of());
 

@@ -108,7 +108,7 @@ public final class RolloutMonitor {
             throw new CommandFailedException(failureMessage(report));
         }
         if (!json) {
-            console.print(console.styled("fg(green)", DeploymentText.summary(report)));
+            console.printStyled("fg(green)", DeploymentText.summary(report));
             SavingsText.of(report.savings()).ifPresent(text -> console.note("banyan: " + text));
         }
     }

@@ -320,7 +320,7 @@ public final class GetCommand implements Runnable {
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             console.printJson(new Result(file.toAbsolutePath().normalize().toString(), bytes, seconds, from));
         } else {
-            console.print(file.toString());
+            console.printExact(file.toString());
         }
     }
 

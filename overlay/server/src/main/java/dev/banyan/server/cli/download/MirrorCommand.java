@@ -90,7 +90,7 @@ public final class MirrorCommand {
         Optional<Path> caFile =
                 OriginSettings.from(banyan.section("origin"), Optional.empty()).caFile();
         if (writeDirectory == null) {
-            ClientSetup.generate(client, settings, caFile, Path.of("/etc")).forEach(console::print);
+            ClientSetup.generate(client, settings, caFile, Path.of("/etc")).forEach(console::printExact);
         } else if (client == ClientSetup.Client.CONTAINERD) {
             changeContainerd(writeDirectory, setup -> setup.write(settings, caFile));
             RuntimeSurvey.warningIfUnused(writeDirectory, Path.of("/")).ifPresent(console::error);

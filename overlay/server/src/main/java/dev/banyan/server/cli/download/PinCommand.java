@@ -74,7 +74,7 @@ public final class PinCommand {
                 .number("missing", 0)
                 .name("members");
         holders.forEach((pin, members) -> table.row(List.of(
-                StorageText.printable(pin.name()),
+                pin.name(),
                 String.valueOf(pin.files()),
                 Format.bytes(pin.bytes()),
                 pin.missingBytes() == 0 ? "" : Format.bytes(pin.missingBytes()),

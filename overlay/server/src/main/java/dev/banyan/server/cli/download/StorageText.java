@@ -23,8 +23,8 @@ final class StorageText {
         lines.add("total " + Format.bytes(usage.bytes())
                 + (usage.limitBytes() == 0 ? "" : "; content is limited to " + Format.bytes(usage.limitBytes())));
         usage.disks()
-                .forEach(disk -> lines.add(
-                        "disk of " + printable(disk.directory()) + ": " + Format.bytes(disk.freeBytes()) + " of "
+                .forEach(
+                        disk -> lines.add("disk of " + disk.directory() + ": " + Format.bytes(disk.freeBytes()) + " of "
                                 + Format.bytes(disk.sizeBytes()) + " free, reserve " + Format.bytes(disk.reserveBytes())
                                 + (isFull(disk) ? "; FULL" : "")));
         return lines;
@@ -44,7 +44,7 @@ final class StorageText {
                 .forEach(member -> {
                     StorageUsage usage = member.getValue();
                     table.row(List.of(
-                            printable(member.getKey()),
+                            member.getKey(),
                             Format.bytes(usage.bytes()),
                             Format.bytes(usage.entries().stream()
                                     .mapToLong(StorageUsage.Entry::evictableBytes)
@@ -78,8 +78,8 @@ final class StorageText {
                 .number("size", 0)
                 .number("evictable", 1);
         entries.forEach(entry -> table.row(List.of(
-                printable(entry.kind()),
-                entry.name().equals(StorageUsage.OTHERS) ? "(others)" : printable(entry.name()),
+                entry.kind(),
+                entry.name().equals(StorageUsage.OTHERS) ? "(others)" : entry.name(),
                 String.valueOf(entry.count()),
                 Format.bytes(entry.bytes()),
                 entry.evictableBytes() == 0 ? "" : Format.bytes(entry.evictableBytes()))));
@@ -88,17 +88,10 @@ final class StorageText {
 
     static List<String> of(PruneReport report, int width) {
         Table table = new Table().text("kind", 0).name("path").number("frees", 0);
-        report.removed()
-                .forEach(item ->
-                        table.row(List.of(item.kind(), printable(item.path()), Format.bytes(item.freedBytes()))));
+        report.removed().forEach(item -> table.row(List.of(item.kind(), item.path(), Format.bytes(item.freedBytes()))));
         List<String> lines = new ArrayList<>(report.removed().isEmpty() ? List.of() : table.lines(width));
         lines.add((report.dryRun() ? "would remove " : "removed ") + Format.count(report.count(), "item", "items")
                 + ", " + Format.bytes(report.freedBytes()));
         return lines;
-    }
-
-    /** Replaces control characters with spaces, so that text from other members cannot control the terminal. */
-    static String printable(String text) {
-        return text.replaceAll("\\p{Cc}", " ");
     }
 }

@@ -42,7 +42,7 @@ public final class HelpCommand implements Runnable {
             if (!words.isEmpty()) {
                 throw new ParameterException(spec.commandLine(), "pass either COMMAND or --all");
             }
-            HelpText.of(command).allCommands(new CommandHelp(spec.root())).forEach(console::print);
+            HelpText.of(command).allCommands(new CommandHelp(spec.root())).forEach(console.outWriter()::println);
             return;
         }
         for (String word : words) {

@@ -56,7 +56,7 @@ public final class BackupCommand implements Runnable {
         String text = backup.toText();
         if (file.toString().equals("-")) {
             console.makeOutPrivate();
-            console.print(text.strip());
+            console.printExact(text.strip());
             if (console.outFailed()) {
                 throw new IOException("cannot write to stdout");
             }

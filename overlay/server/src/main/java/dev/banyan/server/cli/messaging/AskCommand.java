@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -126,11 +127,11 @@ public final class AskCommand implements Runnable {
         }
     }
 
-    /** Returns one line per member or, if {@code listing} shortens the list, per distinct text, most frequent first. */
+    /** Returns the lines per member or, if {@code listing} shortens the list, per distinct text, most frequent first. */
     private static List<String> lines(SortedMap<String, String> byMember, String prefix, Listing listing) {
         List<String> lines = new ArrayList<>();
         if (!listing.shortens(byMember.size())) {
-            byMember.forEach((member, text) -> lines.add(prefix + member + ": " + text.strip()));
+            byMember.forEach((member, text) -> addLines(lines, prefix + member, text.strip()));
             return lines;
         }
         Map<String, List<String>> byText = new LinkedHashMap<>();
@@ -140,9 +141,14 @@ public final class AskCommand implements Runnable {
         groups.sort(Comparator.comparingInt(group -> -group.getValue().size()));
         listing.shownRows(groups)
                 .forEach(group ->
-                        lines.add(prefix + Format.names(group.getValue(), EXAMPLES_MAX) + ": " + group.getKey()));
+                        addLines(lines, prefix + Format.names(group.getValue(), EXAMPLES_MAX), group.getKey()));
         lines.addAll(listing.moreLine(groups.size(), "use --all, --to or --where"));
         return lines;
+    }
+
+    /** Names the sender on every line, so that a line of its text cannot pass for another member's. */
+    private static void addLines(List<String> lines, String sender, String text) {
+        Stream.of(text.split("\r?\n", -1)).forEach(line -> lines.add(sender + ": " + line));
     }
 
     private String explainNoResponses(AnswersReport report) {

@@ -89,7 +89,7 @@ public final class StateCommand {
                 throw new CommandFailedException(
                         member + " has left the group, so its value is stale; --json prints it anyway");
             } else {
-                console.print(value.displayText());
+                console.printExact(value.displayText());
             }
         } else if (json) {
             console.printJson(values);

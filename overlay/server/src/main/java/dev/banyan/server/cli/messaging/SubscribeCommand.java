@@ -476,7 +476,7 @@ public final class SubscribeCommand implements Runnable {
     }
 
     private void print(String line) {
-        console.print(line);
+        console.printExact(line);
         if (!console.outFailed()) {
             printed.recordLine(line);
         }

@@ -33,6 +33,6 @@ public final class CompletionCommand implements Runnable {
 
     @Override
     public void run() {
-        console.print(CompletionScript.of(spec.root().commandLine()).stripTrailing());
+        console.printExact(CompletionScript.of(spec.root().commandLine()).stripTrailing());
     }
 }

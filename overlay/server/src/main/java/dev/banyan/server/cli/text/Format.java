@@ -3,16 +3,30 @@ package dev.banyan.server.cli.text;
 import dev.banyan.overlay.base.text.NameList;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Formats sizes, rates, times, counts and lists of names for people. Uses decimal units, and ignores the locale. */
 public final class Format {
+    private static final Pattern UNPRINTABLE =
+            Pattern.compile("[\\x00-\\x08\\x0A-\\x1F\\x7F-\\x9F\\x{2028}-\\x{202E}\\x{2066}-\\x{2069}]");
+
     /** The maximum number of names in one message. */
     public static final int NAMES_MAX = 50;
 
     private Format() {}
+
+    /** Replaces line ends, other control characters except tabs, and overrides of the text's direction with their JSON escapes. */
+    public static String printable(String text) {
+        return UNPRINTABLE.matcher(text).replaceAll(found -> switch (found.group()) {
+            case "\n" -> "\\\\n";
+            case "\r" -> "\\\\r";
+            default -> "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0));
+        });
+    }
 
     /** Formats a size, as in {@code 128.7 MB}. */
     public static String bytes(long bytes) {

@@ -44,7 +44,7 @@ public final class Table {
 
     /** Adds a row, with a text for each column. */
     public void row(List<String> texts) {
-        rows.add(List.copyOf(texts));
+        rows.add(texts.stream().map(Format::printable).toList());
     }
 
     /**

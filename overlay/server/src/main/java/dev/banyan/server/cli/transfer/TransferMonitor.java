@@ -211,7 +211,7 @@ public final class TransferMonitor {
                 + hookSummary(report) + " in " + Format.seconds(report.seconds()) + " (" + report.id() + ")";
         boolean enough = (allVerified(report) && report.succeededCount() == report.members())
                 || report.succeededCount() >= waitTarget.members();
-        console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
+        console.printStyled(enough ? "fg(green)" : "fg(red)", line);
         CrossSiteText.of(report.crossSite()).ifPresent(text -> console.note("banyan: " + text));
         if (allVerified(report) && report.fileBytes() > INLINE_BYTES_MAX && allHadContent(report)) {
             console.note("banyan: no data was sent: the recipients already had this content");

@@ -3,12 +3,14 @@ package dev.banyan.server.cli.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.NodeAddress;
+import dev.banyan.server.daemon.NodeProcess;
 import dev.banyan.server.daemon.StandaloneNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -54,6 +56,39 @@ class StateCommandTest {
         first.close();
     }
 
+    @Test
+    void aValueCannotForgeARowButIsExactByItself() {
+        String value = "0.9\u001b[2J\nn7      0.1";
+        run(0, "a", "put", "forged", value);
+        try {
+            assertThat(run(0, "a", "get", "forged").out())
+                    .contains("0.9\\u001b[2J\\nn7")
+                    .hasLineCount(2);
+            assertThat(run(0, "a", "get", "forged", "a").out()).isEqualTo(value + System.lineSeparator());
+        } finally {
+            run(0, "a", "remove", "forged");
+        }
+    }
+
+    @Test
+    void reloadAppliesALabelThatChangesOnlyAsText() throws IOException {
+        configure("c", "labels.app = 2.1");
+        NodeProcess process = new NodeProcess() {
+            @Override
+            public OverlaySettings readSettings() {
+                return NodeConfig.load(config("c"), List.of());
+            }
+
+            @Override
+            public void setLogLevel(String level) {}
+        };
+        try (StandaloneNode _ = StandaloneNode.start(process.readSettings(), process)) {
+            Files.writeString(config("c"), Files.readString(config("c")).replace("app = 2.1", "app = 2.10"));
+
+            assertThat(command(0, "c", Stream.of("reload")).out()).contains("banyan.labels.app", "2.10");
+        }
+    }
+
     private static Path received() {
         return directory.resolve("received");
     }
@@ -63,6 +98,11 @@ class StateCommandTest {
     }
 
     private static StandaloneNode start(String name, String more) throws IOException {
+        configure(name, more);
+        return StandaloneNode.start(NodeConfig.load(config(name), List.of()));
+    }
+
+    private static void configure(String name, String more) throws IOException {
         Files.writeString(config(name), """
                 banyan {
                   name = %s
@@ -72,7 +112,6 @@ class StateCommandTest {
                   %s
                 }
                 """.formatted(name, directory.resolve(name), more));
-        return StandaloneNode.start(NodeConfig.load(config(name), List.of()));
     }
 
     private static TestConsole run(int exitCode, String node, String... arguments) {
