@@ -196,6 +196,25 @@ class DirectoryNodesTest {
     }
 
     @Test
+    void listsMoreVersionsThanFitIntoOneResponse() throws Exception {
+        Nodes.Party party = party("many").receiveEverywhere();
+        for (int i = 0; i < 40; i++) {
+            Nodes.assertVerified(
+                    party.at("a").send(SampleTree.make(directory.resolve("many").resolve("app" + i), 20, i)), "b", "c");
+        }
+
+        assertThat(party.at("a")
+                        .releases(Optional.empty())
+                        .toCompletableFuture()
+                        .join()
+                        .byMember()
+                        .get("b"))
+                .map(ReleaseVersion::name)
+                .hasSize(40)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void aMemberThatJoinsAfterARollbackGetsTheVersionFromAnother() throws Exception {
         Nodes.Party party = nodes.party("joiner", "a", "b").receiveEverywhere();
         Path good = build("joiner-good", 1);

@@ -28,6 +28,7 @@ class CommandReferenceTest {
             Results go to stdout. Progress, warnings and errors go to stderr. Scripts should use `--json` and the
             [exit code](#exit-codes), because the wording of other output can change between releases. A duration is a whole
             number followed by `ms`, `s`, `m` or `h`. The [global options](#global-options) apply to every command.
+            Control characters are printed as escapes, except in the values that `subscribe` and `state get TABLE MEMBER` write to a pipe or file.
             """;
 
     /** Quoted commands and values, JSON, options, settings and dot files. */

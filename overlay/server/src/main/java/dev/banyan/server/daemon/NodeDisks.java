@@ -22,14 +22,12 @@ import java.util.stream.Stream;
 
 /** Executes the admin API's requests about disk space. Thread-safe. */
 record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend {
-    private static final int USAGE_ENTRIES_MAX = 1000;
 
     @Override
     public CompletionStage<StorageReport> localUsage() {
         return CompletableFuture.supplyAsync(
                 () -> new StorageReport(
-                        new TreeMap<>(Map.of(node.name(), node.storage().usage().abbreviated(USAGE_ENTRIES_MAX))),
-                        List.of()),
+                        new TreeMap<>(Map.of(node.name(), node.storage().usage())), List.of()),
                 Callbacks.POOL);
     }
 

@@ -59,19 +59,12 @@ final class Eviction {
                 }
             } catch (IOException e) {
                 LOG.warn("cannot remove {}: {}", item.path(), e.toString());
-                if (failures.size() < PruneReport.LISTED_MAX) {
-                    failures.add("cannot remove " + item.path() + ": " + e);
-                }
+                failures.add("cannot remove " + item.path() + ": " + e);
             }
         }
     }
 
     PruneReport report(boolean dryRun) {
-        return new PruneReport(
-                dryRun,
-                removed.size(),
-                freedBytes,
-                removed.subList(0, Math.min(removed.size(), PruneReport.LISTED_MAX)),
-                failures);
+        return new PruneReport(dryRun, removed.size(), freedBytes, removed, failures);
     }
 }

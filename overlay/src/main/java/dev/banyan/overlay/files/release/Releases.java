@@ -31,11 +31,17 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -52,7 +58,14 @@ public final class Releases {
     /** The maximum number of members that one note or error message lists. */
     private static final int LISTED_MEMBERS_MAX = 20;
 
+    /** Limits the queries to one member, which might claim to have more versions forever. */
+    private static final int VERSIONS_MAX = 100_000;
+
+    /** Asks for the versions that did not fit into earlier responses. A node of 0.3.0 has no responder. */
+    record Rest(String directory, int offset) {}
+
     private final Questions<String, List<HeldVersion>> questions;
+    private final Questions<Rest, List<HeldVersion>> restQuestions;
     private final int responseBytesMax;
     private final ReceiveStorage storage;
     private final Supplier<? extends ReleaseSender> sender;
@@ -76,8 +89,9 @@ public final class Releases {
             ReceiveStorage storage,
             Supplier<? extends ReleaseSender> sender,
             UnaryOperator<List<String>> recipientResolver) {
-        this.questions = queries.reservedQuestions(
-                TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
+        TopicCodec<List<HeldVersion>> codec = TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {});
+        this.questions = queries.reservedQuestions(TOPIC, TopicCodec.text(), codec);
+        this.restQuestions = queries.reservedQuestions(TOPIC + "-rest", TopicCodec.cbor(Rest.class), codec);
         this.responseBytesMax = responseBytesMax;
         this.storage = storage;
         this.sender = sender;
@@ -86,7 +100,8 @@ public final class Releases {
         this.stamps = new ReleaseStamps(
                 queries, this::lastAppliedStampMillis, storage.files().clock());
         this.supply = new VersionSupply(self, queries, storage, sender);
-        questions.answer(this::localVersions);
+        questions.answer(directory -> localVersions(directory, 0));
+        restQuestions.answer(rest -> localVersions(rest.directory(), rest.offset()));
     }
 
     public ReleaseStamps stamps() {
@@ -114,39 +129,76 @@ public final class Releases {
     }
 
     /** Lists the versions that this node has of the named directory, or of all directories if the name is empty. */
-    private List<HeldVersion> localVersions(String directory) {
+    private List<HeldVersion> localVersions(String directory, int offset) {
         Optional<Path> receiveDirectory = storage.directory();
         if (receiveDirectory.isEmpty()) {
             return List.of();
         }
         try {
-            return truncateToFitResponse(HeldVersion.listIn(
-                    receiveDirectory.get(), Optional.of(directory).filter(name -> !name.isEmpty())));
+            return truncateToFitResponse(
+                    HeldVersion.listIn(
+                            receiveDirectory.get(), Optional.of(directory).filter(name -> !name.isEmpty())),
+                    offset);
         } catch (IOException e) {
             throw new OverlayException("cannot read the versions in " + receiveDirectory.get() + ": " + e, e);
         }
     }
 
     /** Returns the versions that fit into a response: current ones first, then the newest. */
-    private List<HeldVersion> truncateToFitResponse(List<HeldVersion> all) {
-        List<HeldVersion> ordered = new ArrayList<>(all);
-        ordered.sort(Comparator.comparing((HeldVersion version) -> !version.present())
-                .thenComparing(HeldVersion::sinceMillis, Comparator.reverseOrder()));
-        int bytes = 0;
-        int count = 0;
-        for (HeldVersion version : ordered) {
-            String names = version.name() + version.transfer() + version.source();
-            bytes += VERSION_OVERHEAD_BYTES + names.getBytes(StandardCharsets.UTF_8).length;
-            count += bytes <= responseBytesMax ? 1 : 0;
-        }
-        if (count < ordered.size()) {
-            LOG.warn("only {} of the {} versions on this node fit into a response", count, ordered.size());
-        }
-        return ordered.subList(0, count);
+    private List<HeldVersion> truncateToFitResponse(List<HeldVersion> all, int offset) {
+        AtomicInteger bytes = new AtomicInteger();
+        return all.stream()
+                .sorted(Comparator.comparing((HeldVersion version) -> !version.present())
+                        .thenComparing(HeldVersion::sinceMillis, Comparator.reverseOrder())
+                        .thenComparing(HeldVersion::name))
+                .skip(offset)
+                .takeWhile(version -> bytes.addAndGet(responseBytes(version)) <= responseBytesMax)
+                .toList();
+    }
+
+    private static int responseBytes(HeldVersion version) {
+        String names = version.name() + version.transfer() + version.source();
+        return VERSION_OVERHEAD_BYTES + names.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** Asks all members for all their versions. One that falls silent after its first response is also listed as silent. */
+    private CompletionStage<GatheredAnswers<List<HeldVersion>>> askAll(String directory) {
+        SortedMap<String, List<HeldVersion>> all = new ConcurrentSkipListMap<>();
+        Set<String> silent = new ConcurrentSkipListSet<>();
+        return questions
+                .ask(directory, TIMEOUT)
+                .thenCompose(first -> addPages(directory, first, all, silent)
+                        .thenApply(_ -> new GatheredAnswers<>(all, first.without(), List.copyOf(silent))));
+    }
+
+    private CompletableFuture<Void> addPages(
+            String directory,
+            GatheredAnswers<List<HeldVersion>> pages,
+            Map<String, List<HeldVersion>> all,
+            Set<String> silent) {
+        silent.addAll(pages.silent());
+        Map<Integer, List<String>> membersByOffset = new TreeMap<>();
+        pages.byMember().forEach((member, page) -> {
+            List<HeldVersion> held = all.computeIfAbsent(member, _ -> new ArrayList<>());
+            held.addAll(page);
+            // A response does not say whether it was cut, but one that is half empty was not.
+            if (page.stream().mapToInt(Releases::responseBytes).sum() > responseBytesMax / 2
+                    && held.size() < VERSIONS_MAX) {
+                membersByOffset
+                        .computeIfAbsent(held.size(), _ -> new ArrayList<>())
+                        .add(member);
+            }
+        });
+        return CompletableFuture.allOf(membersByOffset.entrySet().stream()
+                .map(next -> restQuestions
+                        .ask(new Rest(directory, next.getKey()), TIMEOUT, next.getValue())
+                        .thenCompose(rest -> addPages(directory, rest, all, silent))
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> listVersions(Optional<String> directory) {
-        return questions.ask(directory.orElse(""), TIMEOUT).thenApply(answers -> {
+        return askAll(directory.orElse("")).thenApply(answers -> {
             SortedMap<String, VersionSurvey> surveys = new TreeMap<>();
             SortedMap<String, List<ReleaseVersion>> byMember = new TreeMap<>();
             answers.byMember().forEach((member, held) -> {
@@ -195,8 +247,7 @@ public final class Releases {
     }
 
     public CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options) {
-        return questions
-                .ask(directory, TIMEOUT)
+        return askAll(directory)
                 .thenApplyAsync(answers -> rollback(directory, version, options, answers), Callbacks.POOL);
     }
 

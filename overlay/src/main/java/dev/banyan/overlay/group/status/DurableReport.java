@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A report on a group's durable topics: the nodes that store them, the stored topics, and the durable subscribers.
  *
- * @param incomplete the members that did not respond, or have more entries than fit into a response
+ * @param incomplete the members that did not respond, or run 0.3.0 and have more entries than fit into a response
  */
 public record DurableReport(
         List<StoringNode> stores,

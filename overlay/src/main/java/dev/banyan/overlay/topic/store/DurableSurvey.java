@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects a {@link DurableReport} from all members, and contributes this node's part. */
@@ -31,6 +35,24 @@ final class DurableSurvey {
 
     /** The maximum length of each list in a response. */
     private static final int ROWS_MAX = 512;
+
+    /** Limits the queries to one member, which might claim to have more entries forever. */
+    private static final int PAGES_MAX = 4096;
+
+    private static final TopicCodec<After> AFTER_CODEC = TopicCodec.cbor(After.class);
+
+    /** A query's content: the last topic and durable name that the asker has. A node of 0.3.0 neither sends nor reads it. */
+    record After(String topic, String name) {
+        static final After START = new After("", "");
+
+        After page(DurableReport part) {
+            return new After(
+                    part.topics().isEmpty() ? topic : part.topics().getLast().topic(),
+                    part.subscribers().isEmpty()
+                            ? name
+                            : part.subscribers().getLast().name());
+        }
+    }
 
     private final StoreContext context;
     private final DurableNames names;
@@ -49,31 +71,75 @@ final class DurableSurvey {
         this.names = names;
         this.store = store;
         this.queries = queries;
-        queries.respond(
+        queries.respondTo(
                 QUERY,
-                () -> CompletableFuture.completedFuture(this)
-                        .thenComposeAsync(DurableSurvey::ownPart, context.host.loop()));
+                content -> CompletableFuture.completedFuture(content)
+                        .thenComposeAsync(
+                                _ -> ownPart(decode(AFTER_CODEC, content).orElse(After.START)), context.host.loop()));
+    }
+
+    private static <T> Optional<T> decode(TopicCodec<T> codec, byte[] bytes) {
+        try {
+            return bytes.length == 0 ? Optional.empty() : Optional.of(codec.decode(ByteBuffer.wrap(bytes)));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     /** Queries the members, and combines their responses. Thread-safe. */
     CompletionStage<DurableReport> ask(Collection<String> members) {
-        Map<String, byte[]> responses = new ConcurrentHashMap<>();
         // If no member stores durable topics, only this node is queried.
         Optional<String> onlyMember = Optional.of(context.host.node())
                 .filter(_ -> context.catalog.all().isEmpty());
-        return queries.poll(QUERY, TIMEOUT, onlyMember, answer -> {
+        Map<String, List<DurableReport>> pages = new ConcurrentSkipListMap<>();
+        return askPages(onlyMember, After.START, pages)
+                .thenApplyAsync(
+                        _ -> combine(onlyMember.isPresent() ? List.of() : members, pages),
+                        context.host.blockingExecutor());
+    }
+
+    /** Adds a page of one or all members to {@code pages}, and then the further pages of each member that has more. */
+    private CompletableFuture<Void> askPages(Optional<String> to, After after, Map<String, List<DurableReport>> pages) {
+        Map<String, byte[]> responses = new ConcurrentHashMap<>();
+        return queries.poll(QUERY, _ -> Encoding.encode(AFTER_CODEC, after), TIMEOUT, to, answer -> {
                     if (answer.failure().isEmpty()) {
                         responses.put(
                                 answer.member(),
                                 answer.value().map(value -> value.bytes()).orElse(new byte[0]));
                     }
                 })
-                .thenApplyAsync(
-                        _ -> combine(onlyMember.isPresent() ? List.of() : members, new TreeMap<>(responses)),
-                        context.host.blockingExecutor());
+                .thenComposeAsync(
+                        _ -> CompletableFuture.allOf(responses.entrySet().stream()
+                                .map(response -> addPage(response.getKey(), response.getValue(), after, pages))
+                                .toArray(CompletableFuture<?>[]::new)),
+                        context.host.blockingExecutor())
+                .toCompletableFuture();
     }
 
-    private DurableReport combine(Collection<String> expectedMembers, Map<String, byte[]> responses) {
+    private CompletableFuture<Void> addPage(
+            String member, byte[] bytes, After after, Map<String, List<DurableReport>> pages) {
+        DurableReport page = decode(CODEC, bytes)
+                .orElse(new DurableReport(
+                        List.of(), List.of(), List.of(), bytes.length == 0 ? List.of() : List.of(member)));
+        List<DurableReport> known = pages.computeIfAbsent(member, _ -> new ArrayList<>());
+        // A node of 0.3.0 repeats its only page.
+        if (!known.isEmpty() && !Collections.disjoint(keys(known.getFirst()), keys(page))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        known.add(page);
+        return page.incomplete().isEmpty() || after.page(page).equals(after) || known.size() == PAGES_MAX
+                ? CompletableFuture.completedFuture(null)
+                : askPages(Optional.of(member), after.page(page), pages);
+    }
+
+    private static Set<After> keys(DurableReport page) {
+        return Stream.concat(
+                        page.topics().stream().map(topic -> new After(topic.topic(), "")),
+                        page.subscribers().stream().map(subscriber -> new After("", subscriber.name())))
+                .collect(Collectors.toSet());
+    }
+
+    private DurableReport combine(Collection<String> expectedMembers, Map<String, List<DurableReport>> pages) {
         Map<String, DurableReport.StoringNode> stores = new TreeMap<>();
         context.catalog.all().stream()
                 .filter(known -> !known.patterns().isEmpty())
@@ -82,25 +148,21 @@ final class DurableSurvey {
         List<DurableReport.StoredTopic> topics = new ArrayList<>();
         List<DurableReport.DurableSubscriber> subscribers = new ArrayList<>();
         Set<String> incomplete = new TreeSet<>(expectedMembers);
-        incomplete.removeAll(responses.keySet());
-        responses.forEach((member, bytes) -> {
-            try {
-                if (bytes.length > 0) {
-                    DurableReport part = CODEC.decode(ByteBuffer.wrap(bytes));
-                    part.stores().forEach(node -> stores.put(member, node));
-                    topics.addAll(part.topics());
-                    subscribers.addAll(part.subscribers());
-                    incomplete.addAll(part.incomplete());
-                }
-            } catch (IOException e) {
-                incomplete.add(member);
-            }
+        incomplete.removeAll(pages.keySet());
+        pages.forEach((member, parts) -> {
+            parts.getFirst().stores().forEach(node -> stores.put(member, node));
+            parts.forEach(part -> topics.addAll(part.topics()));
+            parts.stream()
+                    .flatMap(part -> part.subscribers().stream())
+                    .sorted(Comparator.comparingLong(subscriber -> -subscriber.lag()))
+                    .forEach(subscribers::add);
+            incomplete.addAll(parts.getLast().incomplete());
         });
         topics.sort(Comparator.comparing(DurableReport.StoredTopic::topic));
         return new DurableReport(List.copyOf(stores.values()), topics, subscribers, List.copyOf(incomplete));
     }
 
-    private CompletableFuture<byte[]> ownPart() {
+    private CompletableFuture<byte[]> ownPart(After after) {
         if (store == null && names.positions().isEmpty()) {
             return CompletableFuture.completedFuture(new byte[0]);
         }
@@ -109,11 +171,13 @@ final class DurableSurvey {
             topics.complete(List.of());
         } else {
             store.access(
-                    database -> database.largestTopics(context.host.node(), ROWS_MAX),
+                    database -> database.topicsAfter(after.topic(), context.host.node(), ROWS_MAX),
                     topics::complete,
                     _ -> topics.complete(List.of()));
         }
         List<CompletableFuture<DurableReport.DurableSubscriber>> lags = names.positions().entrySet().stream()
+                .filter(entry -> entry.getKey().compareTo(after.name()) > 0)
+                .sorted(Map.Entry.comparingByKey())
                 .limit(ROWS_MAX)
                 .map(entry -> measureLag(entry.getKey(), entry.getValue()))
                 .toList();
@@ -122,10 +186,7 @@ final class DurableSurvey {
                         topics,
                         (_, stored) -> encodeTruncatedToFit(
                                 stored,
-                                lags.stream()
-                                        .map(CompletableFuture::join)
-                                        .sorted(Comparator.comparingLong(subscriber -> -subscriber.lag()))
-                                        .toList()));
+                                lags.stream().map(CompletableFuture::join).toList()));
     }
 
     /** Counts the stored messages that a durable subscriber has not processed. Completes on the loop, within {@link #LAG_TIMEOUT}. */

@@ -396,10 +396,11 @@ final class MessageDatabase implements AutoCloseable {
         return peer.id() + " " + settings.patterns();
     }
 
-    List<DurableReport.StoredTopic> largestTopics(String node, int limit) throws SQLException {
+    List<DurableReport.StoredTopic> topicsAfter(String topic, String node, int limit) throws SQLException {
         return sql.query(
-                "SELECT topic, sum(messages), sum(bytes) FROM streams WHERE messages > 0 GROUP BY topic ORDER BY 3 DESC LIMIT ?",
+                "SELECT topic, sum(messages), sum(bytes) FROM streams WHERE topic > ? AND messages > 0 GROUP BY topic ORDER BY topic LIMIT ?",
                 row -> new DurableReport.StoredTopic(row.getString(1), node, row.getLong(2), row.getLong(3)),
+                topic,
                 limit);
     }
 

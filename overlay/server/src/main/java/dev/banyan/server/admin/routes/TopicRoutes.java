@@ -19,7 +19,7 @@ final class TopicRoutes {
     }
 
     static Route listDurable(LocalRequest request) {
-        return okWhenDone(request.backend().topics().durableTopics());
+        return StorageRoutes.defer(request, () -> request.backend().topics().durableTopics());
     }
 
     /** Deletes the stored messages of a topic or pattern. Responds with 202 if any store has yet to confirm. */
@@ -35,11 +35,13 @@ final class TopicRoutes {
     }
 
     static Route listPurges(LocalRequest request) {
-        return okWhenDone(request.backend()
-                .topics()
-                .purges()
-                .thenApply(results -> new PurgeReport.History(
-                        results.stream().map(PurgeReport::of).toList())));
+        return StorageRoutes.defer(
+                request,
+                () -> request.backend()
+                        .topics()
+                        .purges()
+                        .thenApply(results -> new PurgeReport.History(
+                                results.stream().map(PurgeReport::of).toList())));
     }
 
     static Route deleteDurableName(LocalRequest request) {

@@ -158,7 +158,7 @@ public final class AdminClient {
     }
 
     public DurableReport durableTopics() {
-        return connection.get("/v1/durable", DurableReport.class);
+        return connection.getDeferred("/v1/durable", DurableReport.class);
     }
 
     public PurgeReport purge(String topic, boolean isPattern) {
@@ -166,7 +166,9 @@ public final class AdminClient {
     }
 
     public List<PurgeReport> purges() {
-        return connection.get("/v1/durable/purges", PurgeReport.History.class).purges();
+        return connection
+                .getDeferred("/v1/durable/purges", PurgeReport.History.class)
+                .purges();
     }
 
     /** Has the node copy its stored messages to a new file on its host. */

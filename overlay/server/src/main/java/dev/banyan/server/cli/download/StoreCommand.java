@@ -72,7 +72,7 @@ public final class StoreCommand {
             description = {
                 "Show the disk usage by kind and name.",
                 "Evictable space is freed automatically when new content needs it. A layer that several images share counts once."
-                        + " The exit code is 1 if a member does not respond."
+                        + " Small entries are summed; --json on their own node lists them all. The exit code is 1 if a member does not respond."
             },
             footer = {"banyan store usage", "banyan store usage --all", "banyan store usage --where role=web"})
     void usage(

@@ -92,7 +92,7 @@ public final class TopicCommand {
             name = "purges",
             description = {
                 "List the latest purges and their pending stores.",
-                "Shows the latest purge of up to 100 topics and patterns, newest first."
+                "Shows the latest purge of each topic and pattern, newest first."
             },
             footer = {"banyan topic purges"})
     void purges(@Option(names = "--json", description = "Print the result as a JSON array.") boolean json) {
