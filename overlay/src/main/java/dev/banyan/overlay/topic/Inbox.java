@@ -45,6 +45,7 @@ final class Inbox implements SubscriberListener {
     private final Executor callbacks;
     private final Runnable wake;
     private volatile boolean closed;
+    private volatile boolean sharesMessages;
 
     /**
      * @param callbacks the executor on which {@link #whenReady} completes
@@ -92,6 +93,16 @@ final class Inbox implements SubscriberListener {
         if (asleep.get() && asleep.compareAndSet(true, false)) {
             wake.run();
         }
+    }
+
+    /** Call before subscribing. */
+    void shareMessages() {
+        sharesMessages = true;
+    }
+
+    @Override
+    public boolean sharesMessages() {
+        return sharesMessages;
     }
 
     @Override

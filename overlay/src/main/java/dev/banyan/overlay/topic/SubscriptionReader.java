@@ -37,7 +37,7 @@ final class SubscriptionReader<T> {
     private static final long BACKLOG_BYTES_MAX = 64L << 20;
 
     private final TopicWiring wiring;
-    private final int bufferBytes;
+    private int bufferBytes;
     private final Runnable wake;
     private final Inbox inbox;
     private final DeliveryDecoder<T> decoder;
@@ -76,6 +76,12 @@ final class SubscriptionReader<T> {
     @Nullable
     OverlayException lastDecodingError() {
         return lastDecodingError;
+    }
+
+    /** Call before {@link #open}. */
+    void share(SharedDelivery sharing) {
+        bufferBytes = Math.min(bufferBytes, sharing.bufferBytesMax());
+        inbox.shareMessages();
     }
 
     void open(ListenOptions options) {

@@ -82,6 +82,7 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
                     codec,
                     undecodable -> skipsUndecodable(attributes, undecodable),
                     () -> emitCallback.invoke(NotUsed.getInstance()));
+            attributes.getAttribute(SharedDelivery.class).ifPresent(reader::share);
             setHandler(out, new AbstractOutHandler() {
                 @Override
                 public void onPull() {

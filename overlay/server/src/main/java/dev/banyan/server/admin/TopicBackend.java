@@ -26,7 +26,8 @@ import org.apache.pekko.stream.javadsl.Source;
 /** The topics behind the admin API. The threading rules of {@link AdminBackend} apply. */
 public interface TopicBackend {
     /**
-     * Returns a source that subscribes to the topic on each materialization.
+     * Returns a source that subscribes to the topic on each materialization. It must not read ahead, as the operator {@code
+     * filter} does, because each subscriber would then retain its own copy of a message.
      *
      * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
      */

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.apache.pekko.NotUsed;
@@ -36,14 +37,16 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
 
     @Override
     public Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options) {
-        return group.topic(topic, TopicCodec.bytes()).subscribe(options).filterNot(NodeTopics::announcesLostPublisher);
+        return group.topic(topic, TopicCodec.bytes())
+                .subscribe(options)
+                .mapOption(next -> Optional.of(next).filter(_ -> !announcesLostPublisher(next)));
     }
 
     @Override
     public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options) {
         return group.topics(pattern, TopicCodec.bytes())
                 .subscribe(options)
-                .filterNot(next -> announcesLostPublisher(next.delivery()));
+                .mapOption(next -> Optional.of(next).filter(_ -> !announcesLostPublisher(next.delivery())));
     }
 
     /** The admin API reports a lost publisher only by the cause of its end, which follows this notice. */

@@ -66,11 +66,13 @@ final class EffectRunner implements StreamHost {
             case LiveEffect.SubscriptionFailed failed -> shell.failSubscription(failed.subscription(), failed.reason());
             case LiveEffect.StreamStarted started -> streamStarted(started);
             case LiveEffect.GapFound gap ->
-                endpoints.withSubscriberListener(
-                        gap.subscription(), subscriber -> subscriber.gap(gap.stream(), gap.resume(), gap.reason()));
+                endpoints.withSubscription(
+                        gap.subscription(),
+                        local -> local.listenerAfterBreak(gap.stream()).gap(gap.stream(), gap.resume(), gap.reason()));
             case LiveEffect.StreamEnded ended ->
-                endpoints.withSubscriberListener(
-                        ended.subscription(), subscriber -> subscriber.ended(ended.stream(), ended.cause()));
+                endpoints.withSubscription(
+                        ended.subscription(),
+                        local -> local.listenerAfterBreak(ended.stream()).ended(ended.stream(), ended.cause()));
             case LiveEffect.DisconnectSubscription disconnect -> disconnectSubscription(disconnect);
             case LiveEffect.SubscriberDemoted demoted -> subscriberDemoted(demoted);
             case LiveEffect.StreamResumed _,
@@ -103,19 +105,18 @@ final class EffectRunner implements StreamHost {
     }
 
     private void streamStarted(LiveEffect.StreamStarted effect) {
-        endpoints.withSubscriberListener(
+        endpoints.withSubscription(
                 effect.subscription(),
-                subscriber -> subscriber.started(effect.stream(), effect.at(), effect.fromNumber()));
+                local -> local.listenerAfterBreak(effect.stream())
+                        .started(effect.stream(), effect.at(), effect.fromNumber()));
     }
 
     private void deliver(LiveEffect.Deliver effect) {
         // Flush the outgoing data first. The subscriber's listener may run on this thread, and must not delay
         // forwarding to other members.
         ports.flushData();
-        endpoints.withSubscriberListener(
-                effect.subscription(),
-                subscriber -> subscriber.delivered(
-                        effect.stream(), logs.copy(effect.stream(), effect.from(), effect.bytes())));
+        endpoints.withSubscription(
+                effect.subscription(), local -> local.deliver(effect.stream(), logs, effect.from(), effect.bytes()));
     }
 
     private void disconnectSubscription(LiveEffect.DisconnectSubscription effect) {

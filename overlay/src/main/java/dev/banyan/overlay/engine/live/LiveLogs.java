@@ -105,6 +105,10 @@ final class LiveLogs {
         return log(stream).bytes.copy(from, bytes, emptyHeapBuffer(bytes));
     }
 
+    StreamLog bytes(StreamId stream) {
+        return log(stream).bytes;
+    }
+
     private ByteBuf emptyHeapBuffer(int bytes) {
         if (bytes > UNPOOLED_BYTES_MAX) {
             return BufferPools.forMessage(bytes).heapBuffer(bytes, bytes);

@@ -141,7 +141,8 @@ public final class LiveShell implements LiveStreams {
             StreamId.requireValidTopic(topic);
         }
         long number = subscriptionNumbers.incrementAndGet();
-        LocalSubscription subscription = new LocalSubscription(this, number, listener);
+        LocalSubscription subscription =
+                new LocalSubscription(this, number, listener, wiring.settings().windowBytes());
         Runnable open = () -> {
             if (closed) {
                 listener.closed(closeReason, true);

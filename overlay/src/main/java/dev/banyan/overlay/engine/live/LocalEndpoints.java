@@ -38,9 +38,13 @@ final class LocalEndpoints {
     }
 
     void withSubscriberListener(long subscription, Consumer<SubscriberListener> then) {
+        withSubscription(subscription, subscribed -> then.accept(subscribed.listener()));
+    }
+
+    void withSubscription(long subscription, Consumer<LocalSubscription> then) {
         LocalSubscription subscribed = subscriptions.get(subscription);
         if (subscribed != null) {
-            then.accept(subscribed.listener());
+            then.accept(subscribed);
         }
     }
 

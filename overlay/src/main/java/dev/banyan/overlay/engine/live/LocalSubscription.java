@@ -3,6 +3,7 @@ package dev.banyan.overlay.engine.live;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** A local subscription. It accepts calls from any thread, and executes them on the group's event loop. */
 final class LocalSubscription implements IncomingStreams {
@@ -12,13 +13,33 @@ final class LocalSubscription implements IncomingStreams {
     private final AtomicLong totalGrantedBytes = new AtomicLong();
     private final AtomicBoolean grantScheduled = new AtomicBoolean();
 
-    LocalSubscription(LiveShell shell, long number, SubscriberListener listener) {
+    /** Null unless the listener {@linkplain SubscriberListener#sharesMessages shares messages}. */
+    private final @Nullable SharedMessages shared;
+
+    LocalSubscription(LiveShell shell, long number, SubscriberListener listener, long windowBytes) {
+        this.shared = listener.sharesMessages() ? new SharedMessages(listener, windowBytes / 2) : null;
         this.shell = shell;
         this.number = number;
         this.listener = listener;
     }
 
     SubscriberListener listener() {
+        return listener;
+    }
+
+    void deliver(StreamId stream, LiveLogs logs, long from, int bytes) {
+        if (shared == null) {
+            listener.delivered(stream, logs.copy(stream, from, bytes));
+        } else if (shared.deliver(stream, logs, from, bytes)) {
+            grant(0);
+        }
+    }
+
+    /** Returns the listener for an event that ends the stream's current message. */
+    SubscriberListener listenerAfterBreak(StreamId stream) {
+        if (shared != null) {
+            shared.restart(stream);
+        }
         return listener;
     }
 
@@ -32,7 +53,7 @@ final class LocalSubscription implements IncomingStreams {
 
     private void submitGrant() {
         grantScheduled.set(false);
-        long bytes = totalGrantedBytes.get();
+        long bytes = shared == null ? totalGrantedBytes.get() : shared.credit(totalGrantedBytes.get());
         shell.feedAndRun((core, now) -> core.creditGranted(now, number, bytes));
     }
 

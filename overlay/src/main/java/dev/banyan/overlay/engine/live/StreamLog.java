@@ -8,6 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,7 @@ final class StreamLog {
     }
 
     private final ByteBufAllocator allocator;
+    private final SortedMap<Long, SharedMessages.Assembly> assemblies = new TreeMap<>();
     /** The segments in order of offset. A ring buffer makes both removal at the front and binary search cheap. */
     private @Nullable Segment[] ring = new @Nullable Segment[SEGMENTS_MIN];
 
@@ -239,6 +242,13 @@ final class StreamLog {
             copy.writeBytes(segment.bytes, segment.bufferIndex + skip, part);
         }
         return copy;
+    }
+
+    /** Returns the shared messages that begin in this log, by offset. The log must not be empty. */
+    SortedMap<Long, SharedMessages.Assembly> assemblies() {
+        // The start of a length word may have been released before a subscriber has read its end.
+        assemblies.headMap(segment(0).offset - Integer.BYTES).clear();
+        return assemblies;
     }
 
     /** Returns the big-endian int at the offset. */

@@ -29,6 +29,11 @@ public interface SubscriberListener {
      */
     void delivered(StreamId stream, ByteBuf bytes);
 
+    /** Whether the listener never modifies a delivered buffer, and so can get {@link SharedMessages}. Constant; any thread. */
+    default boolean sharesMessages() {
+        return false;
+    }
+
     /**
      * Reports a gap: messages before {@code resume} that were not fully delivered are lost, and delivery continues at
      * {@code resume}. After {@link IncomingStreams#receiveAgain}, that position can precede bytes already delivered.

@@ -2,7 +2,9 @@ package dev.banyan.overlay.topic.signing;
 
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.engine.live.SharedMessages;
 import dev.banyan.overlay.net.security.MessageSignatures;
+import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
@@ -120,6 +122,14 @@ public final class BatchReader {
         return buffer.length;
     }
 
+    /** As {@link #add(byte[], int, int)}, but keeps the array of a shared message instead of copying it. */
+    void add(ByteBuf bytes) {
+        if (filledBytes == 0 && skipBytes == 0 && !malformed && SharedMessages.canKeepArray(bytes)) {
+            buffer = bytes.array();
+        }
+        add(bytes.array(), bytes.arrayOffset() + bytes.readerIndex(), bytes.readableBytes());
+    }
+
     /** Takes a copy of the next bytes, which may begin and end within a message. */
     public void add(byte[] bytes, int offset, int length) {
         int skipped = (int) Math.min(skipBytes, length);
@@ -133,7 +143,9 @@ public final class BatchReader {
                     buffer,
                     Math.max(filledBytes + addedBytes, Math.max(2 * filledBytes, expectedBytes + expectedBytes / 4)));
         }
-        System.arraycopy(bytes, offset + skipped, buffer, filledBytes, addedBytes);
+        if (bytes != buffer) {
+            System.arraycopy(bytes, offset + skipped, buffer, filledBytes, addedBytes);
+        }
         filledBytes += addedBytes;
         ByteBuffer view = ByteBuffer.wrap(buffer);
         while (filledBytes - scannedBytes >= MessageFormat.HEADER_BYTES) {
@@ -273,7 +285,7 @@ public final class BatchReader {
             run.forEach(message -> bytes.put(buffer, message.offset(), message.length()));
             bytes.flip();
         }
-        expectedBytes = Math.min(length, BatchSignature.BYTES_MAX);
+        expectedBytes = run.size() == 1 ? 0 : Math.min(length, BatchSignature.BYTES_MAX);
         return new AuthenticMessages(last - run.size() + 1, last, micros, bytes);
     }
 

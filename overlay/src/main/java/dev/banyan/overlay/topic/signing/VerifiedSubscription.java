@@ -148,6 +148,11 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     }
 
     @Override
+    public boolean sharesMessages() {
+        return listener.sharesMessages();
+    }
+
+    @Override
     public boolean refuses(StreamId stream) {
         return !wiring.verifier().permits(stream);
     }
@@ -201,10 +206,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     }
 
     private void read(StreamState state, ByteBuf bytes) {
-        withAccounting(
-                state,
-                () -> state.reader.add(
-                        bytes.array(), bytes.arrayOffset() + bytes.readerIndex(), bytes.readableBytes()));
+        withAccounting(state, () -> state.reader.add(bytes));
         if (state.reader.incompleteBodyBytes() > wiring.messageBytesMax()) {
             withAccounting(
                     state,

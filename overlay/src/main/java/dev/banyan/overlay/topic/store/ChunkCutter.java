@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic.store;
 
 import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.engine.live.SharedMessages;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -31,10 +32,12 @@ final class ChunkCutter {
     @Nullable
     Chunk add(ByteBuf bytes) {
         int total = bufferedBytes + bytes.readableBytes();
-        if (total > buffer.length) {
-            buffer = Arrays.copyOf(buffer, Math.max(total, 2 * bufferedBytes));
+        if (bufferedBytes == 0 && SharedMessages.canKeepArray(bytes)) {
+            buffer = bytes.array();
+        } else {
+            buffer = total > buffer.length ? Arrays.copyOf(buffer, Math.max(total, 2 * bufferedBytes)) : buffer;
+            bytes.readBytes(buffer, bufferedBytes, bytes.readableBytes());
         }
-        bytes.readBytes(buffer, bufferedBytes, bytes.readableBytes());
         ByteBuffer view = ByteBuffer.wrap(buffer);
         long first = lastNumber + 1;
         long latestPublishedMicros = Long.MIN_VALUE;

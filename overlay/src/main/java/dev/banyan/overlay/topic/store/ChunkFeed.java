@@ -39,6 +39,10 @@ final class ChunkFeed implements SubscriberListener {
 
         default void dropped() {}
 
+        default boolean sharesMessages() {
+            return false;
+        }
+
         default void mayHaveMissed(StreamKey stream, long last) {
             interrupted();
         }
@@ -103,6 +107,11 @@ final class ChunkFeed implements SubscriberListener {
                 event.run();
             }
         });
+    }
+
+    @Override
+    public boolean sharesMessages() {
+        return receiver.sharesMessages();
     }
 
     @Override

@@ -352,6 +352,11 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     }
 
     @Override
+    public boolean sharesMessages() {
+        return request.listener().sharesMessages();
+    }
+
+    @Override
     public long heldBytes() {
         return output.pinnedBytes;
     }

@@ -1,7 +1,6 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Delivery;
-import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Subscription;
 import java.util.ArrayDeque;
@@ -25,9 +24,6 @@ final class DurableSession {
     static final int UNACKNOWLEDGED_MAX = 4096;
 
     static final String REPLACED_MESSAGE = "another client has subscribed with the same durable name";
-
-    /** Replaces the payload of a remembered message, because acknowledging it does not need the payload. */
-    private static final byte[] NO_VALUE = {};
 
     private final String ackPrefix =
             Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-";
@@ -70,12 +66,10 @@ final class DurableSession {
     synchronized CompletionStage<SubscriptionEvent> assignAck(SubscriptionEvent event) {
         Delivery<byte[]> delivery = Objects.requireNonNull(event.delivery());
         unacknowledged.add(
-                delivery instanceof Delivery.Message<byte[]> message
-                        ? new Delivery.Message<>(
-                                NO_VALUE, message.publisher(), message.number(), message.publishedAt(), Headers.NONE)
-                        : delivery);
+                delivery instanceof Delivery.Message<byte[]> message ? SharedLines.withoutContent(message) : delivery);
         sentLines++;
-        SubscriptionEvent withAck = new SubscriptionEvent(event.line().withAck(ackPrefix + sentLines), delivery);
+        SubscriptionEvent withAck =
+                new SubscriptionEvent(event.line().withAck(ackPrefix + sentLines), delivery, event.sharedJson());
         if (unacknowledged.size() > UNACKNOWLEDGED_MAX) {
             windowOpen = new CompletableFuture<>();
         }

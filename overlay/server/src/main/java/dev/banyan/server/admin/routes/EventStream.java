@@ -4,6 +4,7 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.admin.request.BadRequestException;
 import java.time.Duration;
@@ -81,23 +82,23 @@ final class EventStream {
      * Adds cursor tracking, and drops an end-of-replay notice that the client did not ask for. The argument must be the
      * subscription's own source, with no stage in between.
      */
-    Source<SubscriptionEvent, Subscription> trackCursor(Source<SubscriptionEvent, Subscription> source) {
+    Source<TopicDelivery<byte[]>, Subscription> trackCursor(Source<TopicDelivery<byte[]>, Subscription> source) {
         if (resumePoint == null) {
             return source;
         }
         // A subscription to new messages uses the stores only for its cursor, and has no replay to end.
         boolean replays =
                 options.startsWithLast() || !(options.basic().start() instanceof SubscribeOptions.Start.Latest);
-        return cursors.track(source.filter(event ->
-                replays || event.delivery() == null || !event.delivery().marksEndOfReplay()));
+        return cursors.track(source.mapOption(next ->
+                Optional.of(next).filter(_ -> replays || !next.delivery().marksEndOfReplay())));
     }
 
-    Source<ByteString, NotUsed> body(Source<SubscriptionEvent, NotUsed> events, Duration keepAlive) {
-        ByteString retry = Reconnection.retryField();
-        ByteString head = interrupted ? retry.concat(encode(SubscriptionEvent.of(TopicLine.interrupted()))) : retry;
+    Source<ResponseChunk, NotUsed> body(Source<SubscriptionEvent, NotUsed> events, Duration keepAlive) {
+        ResponseChunk retry = new ResponseChunk(Reconnection.retryField(), false);
+        ResponseChunk head = interrupted ? retry.concat(encode(SubscriptionEvent.of(TopicLine.interrupted()))) : retry;
         return events.map(Optional::of)
                 .keepAlive(keepAlive, Optional::empty)
-                .map(event -> event.map(this::encode).orElseGet(this::heartbeat))
+                .map(event -> event.map(this::encode).orElseGet(() -> new ResponseChunk(heartbeat(), false)))
                 .prepend(Source.single(head));
     }
 
@@ -111,14 +112,14 @@ final class EventStream {
                 .addHeader(RawHeader.create("X-Accel-Buffering", "no"));
     }
 
-    private ByteString encode(SubscriptionEvent event) {
+    private ResponseChunk encode(SubscriptionEvent event) {
         Delivery<byte[]> delivery = event.delivery();
         String type = event.line().type();
         if (resumePoint != null && delivery != null) {
             cursors.onWritten();
             // A resumed subscription reports the end of every retained publisher again; drop the repeated notices.
             if (resumed && type.equals(TopicLine.ENDED) && !resumePoint.isReading(delivery.publisher())) {
-                return ByteString.emptyByteString();
+                return new ResponseChunk(ByteString.emptyByteString(), false);
             }
             resumePoint.onDelivered(delivery, Instant.now());
             sendsLastValues &= !delivery.marksEndOfReplay();
@@ -127,9 +128,9 @@ final class EventStream {
         }
         // Write the ID after the data, because some clients store an ID before the event is complete. If the connection
         // broke in between, they would resume after an event that they never received.
-        return ByteString.fromString("data: ")
-                .concat(ByteString.fromArrayUnsafe(Responses.toJson(event.line())))
-                .concat(Reconnection.markerIdOf(event.line(), lostDurableName, Instant.now())
+        return event.encode(
+                ByteString.fromString("data: "),
+                Reconnection.markerIdOf(event.line(), lostDurableName, Instant.now())
                         .map(EventStream::endWithId)
                         .orElseGet(this::endOfEvent));
     }

@@ -92,6 +92,10 @@ final class OpenStreams extends AllDirectives {
                         .addHeader(Connection.create("close")));
     }
 
+    int openCount() {
+        return openCount.get();
+    }
+
     /** For {@code watchTermination}: counts the stream while it runs. */
     <T> T counted(T materialized, CompletionStage<Done> end) {
         openCount.incrementAndGet();

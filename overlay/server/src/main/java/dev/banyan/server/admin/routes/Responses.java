@@ -7,6 +7,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.extractExecutionCo
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,7 @@ import org.apache.pekko.http.javadsl.model.headers.CacheDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.apache.pekko.util.ByteStringBuilder;
 
 /** Builds the responses of the admin API. All of them forbid caching. */
 final class Responses {
@@ -94,6 +96,29 @@ final class Responses {
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("cannot serialize " + report.getClass(), e);
         }
+    }
+
+    /** As {@link #toJson}, in small arrays, so that nothing is copied twice and a slice retains little else. */
+    static ByteString toSegmentedJson(Object report) {
+        ByteStringBuilder segments = ByteString.createBuilder();
+        try {
+            JSON.writeValue(
+                    new OutputStream() {
+                        @Override
+                        public void write(int value) {
+                            segments.putByte((byte) value);
+                        }
+
+                        @Override
+                        public void write(byte[] bytes, int offset, int length) {
+                            segments.append(ByteString.fromArray(bytes, offset, length));
+                        }
+                    },
+                    report);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot serialize " + report.getClass(), e);
+        }
+        return segments.result();
     }
 
     /** Builds the response {@code {"error": message}}. */

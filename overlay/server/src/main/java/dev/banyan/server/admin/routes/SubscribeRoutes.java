@@ -6,7 +6,9 @@ import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SlowPolicy;
 import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
+import dev.banyan.overlay.topic.SharedDelivery;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.StartPositions;
 import dev.banyan.server.admin.TopicBackend;
@@ -21,12 +23,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
@@ -50,6 +54,16 @@ final class SubscribeRoutes extends AllDirectives {
     private static final String DISPATCHER = "pekko.actor.http-subscriber-dispatcher";
     private static final int CHUNK_BYTES = 32 << 10;
 
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+    /** The buffer of the nth concurrent subscriber is at most an nth of this, so all buffers together take a few times as much. */
+    private static final long BUFFER_BYTES_MAX = HEAP_BYTES / 64;
+
+    private static final int BUFFER_BYTES_MIN = 16 << 10;
+
+    /** A message is shared if the subscriber's buffer has no room for this many, which its stream's stages can hold. */
+    private static final int MESSAGES_IN_STAGES = 8;
+
     /** How long messages wait for the {@code ready} line. Limited, because a node cannot become ready while cut off. */
     private static final long READY_WAIT_MILLIS = 500;
 
@@ -72,11 +86,18 @@ final class SubscribeRoutes extends AllDirectives {
     private final Attributes cancelIfUnsent;
 
     private final DurableSessions sessions = new DurableSessions();
+    private final SharedLines sharedLines;
+
+    /** For subscribers with {@link SlowPolicy#BLOCK}, which are never disconnected. They stop their publishers instead. */
+    private final SharedLines blockingLines;
 
     SubscribeRoutes(ActorSystem<?> system, AdminSettings settings, TopicBackend backend, OpenStreams streams) {
         this.system = system;
         this.backend = backend;
         this.adminStreams = streams;
+        Executor executor = system.dispatchers().lookup(DispatcherSelector.fromConfig(DISPATCHER));
+        this.sharedLines = new SharedLines(HEAP_BYTES / 8, executor, System::nanoTime);
+        this.blockingLines = new SharedLines(Long.MAX_VALUE, executor, System::nanoTime);
         this.subscriberStreams = new OpenStreams(
                 system,
                 settings,
@@ -105,9 +126,18 @@ final class SubscribeRoutes extends AllDirectives {
         if (sse.isEmpty() && request.getHeader("Last-Event-ID").isPresent()) {
             throw new BadRequestException("the header Last-Event-ID requires 'Accept: text/event-stream'");
         }
-        Source<SubscriptionEvent, Subscription> source = sse.map(
-                        stream -> stream.trackCursor(authorizedSource(access, topic, query, stream.options())))
-                .orElseGet(() -> authorizedSource(access, topic, query, requested));
+        long share = BUFFER_BYTES_MAX / (1 + adminStreams.openCount() + subscriberStreams.openCount());
+        int bufferBytes = Math.clamp(share, BUFFER_BYTES_MIN, Integer.MAX_VALUE);
+        SharedLines lines = requested.basic().slowPolicy() == SlowPolicy.BLOCK ? blockingLines : sharedLines;
+        SharedLines.Subscriber subscriber =
+                lines.new Subscriber(Math.min(bufferBytes / MESSAGES_IN_STAGES, 2 * CHUNK_BYTES));
+        boolean isPattern = query.flag("pattern");
+        Source<TopicDelivery<byte[]>, Subscription> deliveries = authorizedSource(
+                        access, topic, query, sse.map(EventStream::options).orElse(requested))
+                .addAttributes(Attributes.apply(new SharedDelivery(bufferBytes)));
+        Source<SubscriptionEvent, Subscription> source = sse.map(stream -> stream.trackCursor(deliveries))
+                .orElse(deliveries)
+                .mapAsync(1, next -> subscriber.encode(next.topic(), next.delivery(), isPattern ? next.topic() : null));
         OpenStreams openStreams = sse.isEmpty() && access.isAdmin() ? adminStreams : subscriberStreams;
         return onSuccess(
                 endPreviousSession(request, requested, topic),
@@ -119,10 +149,16 @@ final class SubscribeRoutes extends AllDirectives {
                                     .orElse(source)
                                     .via(access.untilRevoked()),
                             openStreams);
-                    return complete(sse.map(stream ->
-                                    EventStream.response(runInChunks(stream.body(events, keepAlive)), keepAlive))
-                            .orElseGet(() -> Responses.encodedLines(
-                                    runInChunks(events.map(event -> Responses.line(event.line()))), keepAlive)));
+                    Source<ByteString, NotUsed> body = runInChunks(
+                            sse.map(stream -> stream.body(events, keepAlive))
+                                    .orElseGet(() -> events.map(
+                                            event -> event.encode(ByteString.emptyByteString(), Responses.LINE_END))),
+                            Math.min(CHUNK_BYTES, bufferBytes / 2),
+                            subscriber);
+                    return complete(
+                            sse.isPresent()
+                                    ? EventStream.response(body, keepAlive)
+                                    : Responses.encodedLines(body, keepAlive));
                 }));
     }
 
@@ -187,7 +223,7 @@ final class SubscribeRoutes extends AllDirectives {
         return options.withDeliveryLimit(maxDeliveries.get(), deadLetter.get());
     }
 
-    private Source<SubscriptionEvent, Subscription> authorizedSource(
+    private Source<TopicDelivery<byte[]>, Subscription> authorizedSource(
             TopicAccess access, String topic, QueryParameters query, ListenOptions options) {
         if (!query.flag("pattern")) {
             access.checkSubscribe(topic);
@@ -198,7 +234,7 @@ final class SubscribeRoutes extends AllDirectives {
                 throw new BadRequestException(BadRequestException.quoted(topic)
                         + " has a wildcard; add --pattern, or the parameter pattern=true");
             }
-            return backend.subscribe(topic, options).map(delivery -> SubscriptionEvent.of(delivery, null));
+            return backend.subscribe(topic, options).map(delivery -> new TopicDelivery<>(topic, delivery));
         }
         try {
             access.checkSubscribe(new TopicFilter(topic));
@@ -206,8 +242,7 @@ final class SubscribeRoutes extends AllDirectives {
             throw new BadRequestException(
                     "invalid topic pattern " + BadRequestException.quoted(topic) + ": " + e.getMessage());
         }
-        return backend.subscribeMatching(topic, options)
-                .map(matched -> SubscriptionEvent.of(matched.delivery(), matched.topic()));
+        return backend.subscribeMatching(topic, options);
     }
 
     /** Ends the open session of the same durable name. Throws instead if this client has itself been replaced. */
@@ -256,14 +291,27 @@ final class SubscribeRoutes extends AllDirectives {
     }
 
     /** Runs a subscription on {@link #DISPATCHER}, and batches its bytes while the connection is busy. */
-    private Source<ByteString, NotUsed> runInChunks(Source<ByteString, NotUsed> encoded) {
+    private Source<ByteString, NotUsed> runInChunks(
+            Source<ResponseChunk, NotUsed> encoded, int chunkBytes, SharedLines.Subscriber subscriber) {
         var chunks = encoded.batchWeighted(
-                        CHUNK_BYTES, bytes -> (long) bytes.size(), bytes -> bytes, ByteString::concat)
-                .<ByteString>map(ByteString::compact)
-                .toMat(Sink.<ByteString>asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.right())
+                        chunkBytes, chunk -> (long) chunk.bytes().size(), chunk -> chunk, ResponseChunk::concat)
+                .map(chunk -> chunk.endsSharedLine()
+                        ? chunk
+                        : new ResponseChunk(chunk.bytes().compact(), false))
+                .toMat(Sink.<ResponseChunk>asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.right())
                 .withAttributes(ActorAttributes.dispatcher(DISPATCHER).and(cancelIfUnsent))
                 .run(system);
-        // Buffer only one chunk. The identity map exists because the stage after the publisher sets the buffer size.
-        return Source.fromPublisher(chunks).map(chunk -> chunk).addAttributes(Attributes.inputBuffer(1, 1));
+        return Source.fromPublisher(chunks)
+                .mapConcat(ResponseChunk::slices)
+                .map(slice -> {
+                    subscriber.onWritten(slice.endsSharedLine());
+                    return slice.bytes();
+                })
+                .via(subscriber.killSwitch.flow())
+                .watchTermination((notUsed, end) -> {
+                    end.whenCompleteAsync((_, _) -> subscriber.close(), Runnable::run);
+                    return notUsed;
+                })
+                .addAttributes(Attributes.inputBuffer(1, 1));
     }
 }

@@ -31,7 +31,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -95,6 +98,17 @@ class HttpTopicsTest {
         return AdminNode.json(response.body());
     }
 
+    private static void postAll(
+            Function<String, HttpRequest.Builder> request, List<String> topics, UnaryOperator<String> body) {
+        topics.stream()
+                .gather(Gatherers.windowFixed(26))
+                .forEach(some -> assertThat(some.stream()
+                                .map(topic -> postAsync(request.apply(topic), body.apply(topic)))
+                                .toList())
+                        .allSatisfy(response ->
+                                assertThat(response.join().statusCode()).isIn(200, 202)));
+    }
+
     private static EventReader ready(HttpRequest.Builder request) throws Exception {
         EventReader reader = new EventReader(CLIENT, request);
         reader.next("ready");
@@ -143,7 +157,7 @@ class HttpTopicsTest {
             post(400, request("t.invalid/messages?" + query), "m");
         }
         post(409, request("t.invalid/messages?to=nobody"), "m");
-        post(413, request("t.invalid/messages"), "x".repeat(4 << 20));
+        post(413, request("t.invalid/messages"), "x".repeat((4 << 20) + 1));
         post(
                 413,
                 request("t.invalid/batch").header("Banyan-Header-Padding", "x".repeat(500)),
@@ -151,6 +165,56 @@ class HttpTopicsTest {
 
         assertThat(post(200, request("t.invalid/messages"), "").path("number").asInt())
                 .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"t.largest", "d.largest"})
+    void aMessageOfExactlyTheLimitReachesEveryKindOfSubscriber(String topic) throws Exception {
+        String value = "\"".repeat(4 << 20);
+        try (EventReader plain = ready(request(topic + "/messages"));
+                EventReader matching = ready(request(topic + "/messages?pattern=true"))) {
+            post(200, request(topic + "/messages"), value);
+            post(200, request(topic + "/messages"), "small");
+
+            assertThat(plain.nextValue().equals(value)).isTrue();
+            assertThat(plain.nextValue()).isEqualTo("small");
+            JsonNode matched = matching.next("message");
+            assertThat(matched.path("value").asText().equals(value)).isTrue();
+            assertThat(matched.path("topic").asText()).isEqualTo(topic);
+        }
+    }
+
+    @Test
+    void aBatchPastALimitIsRefusedBeforeItsEndIsParsed() {
+        String tooLong = "{\"messages\":[" + "{\"value\":\"1\"},".repeat(10_001) + "malformed";
+        assertThat(post(400, request("t.long/batch"), tooLong).path("error").asText())
+                .contains("more than 10000 elements");
+
+        String tooWide = "{\"messages\":[" + ("[" + "0,".repeat(1000) + "0],").repeat(200) + "malformed";
+        assertThat(post(400, request("t.long/batch"), tooWide).path("error").asText())
+                .contains("more than 150000 JSON values");
+    }
+
+    @Test
+    void listsAllStoredTopicsAndAllPurges() throws Exception {
+        Path home = Files.createDirectory(directory.resolve("many"));
+        Files.writeString(home.resolve("topic-tokens.conf"), TOKENS);
+        try (TopicNode many = new TopicNode(home, "many", "topic.durable = [\"d.>\"]")) {
+            List<String> topics =
+                    IntStream.range(0, 600).mapToObj(i -> "d.t" + i).toList();
+            postAll(topic -> request(many, SHOP, topic + "/messages"), topics, _ -> "x");
+
+            assertThat(many.client().durableTopics().topics())
+                    .map(stored -> stored.topic())
+                    .containsExactlyInAnyOrderElementsOf(topics);
+            assertThat(many.client().durableTopics().incomplete()).isEmpty();
+
+            HttpRequest.Builder purging = many.request("/v1/durable/purges");
+            postAll(_ -> purging.copy(), topics.subList(0, 260), topic -> "{\"topic\":\"" + topic + "\"}");
+            assertThat(many.client().purges())
+                    .map(purge -> purge.topic())
+                    .containsExactlyInAnyOrderElementsOf(topics.subList(0, 260));
+        }
     }
 
     @Test

@@ -1,0 +1,198 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.Headers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PublisherId;
+import dev.banyan.server.admin.json.TopicLine;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes each large message once for all HTTP subscribers, within one memory budget. A subscriber writes one such message at a
+ * time. While the budget is exhausted, further messages wait, and stalled subscribers are disconnected. Thread-safe.
+ */
+final class SharedLines {
+    /** A subscriber is stalled if it has not accepted any bytes of a message for this long. */
+    static final Duration STALL_TIME = Duration.ofSeconds(10);
+
+    private static final long RETRY_MILLIS = 100;
+
+    /** A stalled subscriber also retains messages that are not encoded yet, so a message is charged for these. */
+    private static final int QUEUED_MESSAGES = 2;
+
+    private static final byte[] NO_VALUE = {};
+
+    private record Key(String topic, PublisherId publisher, long number) {}
+
+    private static final class Line {
+        final Key key;
+
+        /** Null once it is encoded. */
+        Delivery.@Nullable Message<byte[]> message;
+
+        ByteString json = ByteString.emptyByteString();
+        long chargedBytes;
+        int subscriberCount;
+
+        Line(Key key, Delivery.Message<byte[]> message) {
+            this.key = key;
+            this.message = message;
+        }
+    }
+
+    private final long budgetBytes;
+    private final Executor executor;
+    private final LongSupplier nanoClock;
+    private final Map<Key, Line> lines = new HashMap<>();
+
+    /** The subscribers that have an encoded message to write. */
+    private final Set<Subscriber> writers = new HashSet<>();
+
+    private long chargedBytes;
+
+    /** @param budgetBytes exceeded by at most one message */
+    SharedLines(long budgetBytes, Executor executor, LongSupplier nanoClock) {
+        this.budgetBytes = budgetBytes;
+        this.executor = executor;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Returns a message without its value and headers, which is enough to acknowledge it or to resume after it. */
+    static Delivery.Message<byte[]> withoutContent(Delivery.Message<byte[]> message) {
+        return new Delivery.Message<>(
+                NO_VALUE, message.publisher(), message.number(), message.publishedAt(), Headers.NONE);
+    }
+
+    /** Disconnects stalled subscribers, the longest stalled first, until the budget has room. Returns whether it has. */
+    private boolean makeRoom() {
+        long nowNanos = nanoClock.getAsLong();
+        while (chargedBytes >= budgetBytes) {
+            Subscriber slowest = writers.stream()
+                    .max(Comparator.comparingLong(writer -> nowNanos - writer.progressNanos))
+                    .filter(writer -> nowNanos - writer.progressNanos >= STALL_TIME.toNanos())
+                    .orElse(null);
+            if (slowest == null) {
+                return false;
+            }
+            slowest.close();
+            slowest.killSwitch.abort(new OverlayException("a subscriber has stopped reading, and the messages for HTTP"
+                    + " subscribers fill their " + budgetBytes + " bytes, an eighth of the heap"));
+        }
+        return true;
+    }
+
+    /** The messages of one response. */
+    final class Subscriber {
+        /** Must be part of the response, which it aborts. */
+        final SharedKillSwitch killSwitch = KillSwitches.shared("subscriber");
+
+        private final int sharedBytesMin;
+
+        /** The message that is being written, and the next one. */
+        private final Queue<Line> held = new ArrayDeque<>();
+
+        private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+        private volatile long progressNanos;
+        private boolean closed;
+
+        /** @param sharedBytesMin smaller messages are encoded for this subscriber alone, outside the budget */
+        Subscriber(int sharedBytesMin) {
+            this.sharedBytesMin = sharedBytesMin;
+        }
+
+        /**
+         * Returns the event of a delivery once it may be written. Call again only after that.
+         *
+         * @param shownTopic the topic in a subscription to a pattern; otherwise null
+         */
+        CompletionStage<SubscriptionEvent> encode(
+                String topic, Delivery<byte[]> delivery, @Nullable String shownTopic) {
+            if (!(delivery instanceof Delivery.Message<byte[]> message)
+                    || PostedMessage.bytes(message.value().length, message.headers()) < sharedBytesMin) {
+                return CompletableFuture.completedFuture(SubscriptionEvent.of(delivery, shownTopic));
+            }
+            SubscriptionEvent event = SubscriptionEvent.of(withoutContent(message), shownTopic);
+            synchronized (SharedLines.this) {
+                if (closed) {
+                    return new CompletableFuture<>();
+                }
+                Line line = lines.computeIfAbsent(
+                        new Key(topic, message.publisher(), message.number()), key -> new Line(key, message));
+                line.subscriberCount++;
+                held.add(line);
+                return written.thenComposeAsync(_ -> admit(line), executor)
+                        .thenApply(bytes -> new SubscriptionEvent(event.line(), event.delivery(), bytes));
+            }
+        }
+
+        private CompletableFuture<ByteString> admit(Line line) {
+            synchronized (SharedLines.this) {
+                if (closed) {
+                    return new CompletableFuture<>();
+                }
+                Delivery.Message<byte[]> message = line.message;
+                if (message != null && !makeRoom()) {
+                    return written.thenComposeAsync(
+                            _ -> admit(line),
+                            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, executor));
+                }
+                if (message != null) {
+                    line.json = Responses.toSegmentedJson(TopicLine.of(message, null));
+                    line.message = null;
+                    line.chargedBytes = line.json.size() + (long) QUEUED_MESSAGES * message.value().length;
+                    chargedBytes += line.chargedBytes;
+                }
+                written = new CompletableFuture<>();
+                progressNanos = nanoClock.getAsLong();
+                writers.add(this);
+                return CompletableFuture.completedFuture(line.json);
+            }
+        }
+
+        /** Records that the connection has accepted bytes, which may be the last ones of a shared message. */
+        void onWritten(boolean endsSharedLine) {
+            progressNanos = nanoClock.getAsLong();
+            if (endsSharedLine) {
+                releaseOldest();
+            }
+        }
+
+        private void releaseOldest() {
+            synchronized (SharedLines.this) {
+                Line line = held.poll();
+                if (line != null && --line.subscriberCount == 0) {
+                    lines.remove(line.key);
+                    chargedBytes -= line.chargedBytes;
+                }
+                writers.remove(this);
+                written.complete(null);
+            }
+        }
+
+        /** Releases all messages. Idempotent. */
+        void close() {
+            synchronized (SharedLines.this) {
+                closed = true;
+                while (!held.isEmpty()) {
+                    releaseOldest();
+                }
+            }
+        }
+    }
+}
