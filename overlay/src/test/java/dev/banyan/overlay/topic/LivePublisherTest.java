@@ -363,7 +363,7 @@ class LivePublisherTest {
     void aMessageLongerThanAQuarterOfTheWindowIsRefusedWhileAMemberIsOlder() {
         streams.olderMember = Optional.of("old");
         Publisher<byte[]> publisher = publisher(PublisherOptions.defaults(), "banyan.live.window = 64 KiB");
-        int longest = 16 * 1024 - HEAD;
+        int longest = 16 * 1024;
         assertThat(publisher.tryPublish(bytes(longest))).isTrue();
         assertThat(failure(publisher.publish(bytes(longest + 1))))
                 .isInstanceOf(OverlayException.class)

@@ -29,6 +29,7 @@ public final class SharedMessages {
     }
 
     /** A large message, or the length word of a message, that is withheld until it is complete. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Part(long start, byte[] array, Assembly assembly) {
         long end() {
             return start + array.length;

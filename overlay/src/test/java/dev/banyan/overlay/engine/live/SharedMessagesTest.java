@@ -95,7 +95,7 @@ class SharedMessagesTest {
             logs.append(STREAM, Unpooled.copiedBuffer(stream, at, bytes));
             first.read(at, bytes);
             second.read(at, bytes);
-            logs.release(STREAM, at + bytes);
+            logs.release(STREAM, at + bytes - (Integer.BYTES - 1));
         }
 
         assertThat(first.received.toByteArray()).isEqualTo(stream);

@@ -57,7 +57,7 @@ final class StorageRoutes {
         return defer(request, () -> request.backend().topics().backUpStore(file));
     }
 
-    static Route defer(LocalRequest request, Supplier<CompletionStage<?>> work) {
+    private static Route defer(LocalRequest request, Supplier<CompletionStage<?>> work) {
         return request.port().deferredResponses.start(work, StatusCodes.OK, ErrorResponses::ofFailure);
     }
 }

@@ -7,7 +7,9 @@ import dev.banyan.server.admin.json.PurgeReport;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.TopicBodies.PurgeRequest;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Handles the requests that list topics, and those about the stores and subscribers of durable topics. */
@@ -19,7 +21,7 @@ final class TopicRoutes {
     }
 
     static Route listDurable(LocalRequest request) {
-        return StorageRoutes.defer(request, () -> request.backend().topics().durableTopics());
+        return okWhenCollected(request, request.backend().topics().durableTopics());
     }
 
     /** Deletes the stored messages of a topic or pattern. Responds with 202 if any store has yet to confirm. */
@@ -35,13 +37,19 @@ final class TopicRoutes {
     }
 
     static Route listPurges(LocalRequest request) {
-        return StorageRoutes.defer(
+        return okWhenCollected(
                 request,
-                () -> request.backend()
+                request.backend()
                         .topics()
                         .purges()
                         .thenApply(results -> new PurgeReport.History(
                                 results.stream().map(PurgeReport::of).toList())));
+    }
+
+    /** Responds with a listing of many pages, which can outlast the request timeout. */
+    private static Route okWhenCollected(LocalRequest request, CompletionStage<?> listing) {
+        return Directives.withoutRequestTimeout(() -> Directives.completeWithFuture(
+                request.port().deferredResponses.responseFor(listing, StatusCodes.OK, ErrorResponses::ofFailure)));
     }
 
     static Route deleteDurableName(LocalRequest request) {
