@@ -102,11 +102,7 @@ final class EventStream {
                 .prepend(Source.single(head));
     }
 
-    /**
-     * Builds the response. Adds keep-alive comments, because the heartbeats of {@link #body} can be late under load.
-     */
-    static HttpResponse response(Source<ByteString, NotUsed> chunks, Duration keepAlive) {
-        Source<ByteString, NotUsed> body = chunks.keepAlive(keepAlive.plusSeconds(1), () -> KEEP_ALIVE);
+    static HttpResponse response(Source<ByteString, NotUsed> body) {
         return Responses.uncached(HttpResponse.create()
                         .withEntity(HttpEntities.create(MediaTypes.TEXT_EVENT_STREAM.toContentType(), body)))
                 .addHeader(RawHeader.create("X-Accel-Buffering", "no"));

@@ -71,13 +71,12 @@ final class Responses {
 
     /** Streams one JSON object per line, with an empty line as a keep-alive. */
     static HttpResponse lines(Source<?, NotUsed> reports, Duration keepAlive) {
-        return encodedLines(reports.map(Responses::line), keepAlive);
+        return encodedLines(reports.map(Responses::line).keepAlive(keepAlive, () -> LINE_END));
     }
 
-    /** As {@link #lines}, for reports that {@link #line} has already encoded. */
-    static HttpResponse encodedLines(Source<ByteString, NotUsed> lines, Duration keepAlive) {
-        return uncached(HttpResponse.create()
-                .withEntity(HttpEntities.create(NDJSON, lines.keepAlive(keepAlive, () -> LINE_END))));
+    /** As {@link #lines}, for encoded lines that already include the keep-alives. */
+    static HttpResponse encodedLines(Source<ByteString, NotUsed> lines) {
+        return uncached(HttpResponse.create().withEntity(HttpEntities.create(NDJSON, lines)));
     }
 
     static ByteString line(Object report) {

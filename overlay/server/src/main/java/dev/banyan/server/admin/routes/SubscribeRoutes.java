@@ -154,11 +154,9 @@ final class SubscribeRoutes extends AllDirectives {
                                     .orElseGet(() -> events.map(
                                             event -> event.encode(ByteString.emptyByteString(), Responses.LINE_END))),
                             Math.min(CHUNK_BYTES, bufferBytes / 2),
-                            subscriber);
-                    return complete(
-                            sse.isPresent()
-                                    ? EventStream.response(body, keepAlive)
-                                    : Responses.encodedLines(body, keepAlive));
+                            subscriber,
+                            sse.isPresent());
+                    return complete(sse.isPresent() ? EventStream.response(body) : Responses.encodedLines(body));
                 }));
     }
 
@@ -292,7 +290,7 @@ final class SubscribeRoutes extends AllDirectives {
 
     /** Runs a subscription on {@link #DISPATCHER}, and batches its bytes while the connection is busy. */
     private Source<ByteString, NotUsed> runInChunks(
-            Source<ResponseChunk, NotUsed> encoded, int chunkBytes, SharedLines.Subscriber subscriber) {
+            Source<ResponseChunk, NotUsed> encoded, int chunkBytes, SharedLines.Subscriber subscriber, boolean isSse) {
         var chunks = encoded.batchWeighted(
                         chunkBytes, chunk -> (long) chunk.bytes().size(), chunk -> chunk, ResponseChunk::concat)
                 .map(chunk -> chunk.endsSharedLine()
@@ -301,7 +299,10 @@ final class SubscribeRoutes extends AllDirectives {
                 .toMat(Sink.<ResponseChunk>asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.right())
                 .withAttributes(ActorAttributes.dispatcher(DISPATCHER).and(cancelIfUnsent))
                 .run(system);
+        // Events have their own heartbeats, which can be late under load. A keep-alive must not get between slices.
+        ResponseChunk idle = new ResponseChunk(isSse ? EventStream.KEEP_ALIVE : Responses.LINE_END, false);
         return Source.fromPublisher(chunks)
+                .keepAlive(keepAlive.plusSeconds(isSse ? 1 : 0), () -> idle)
                 .mapConcat(ResponseChunk::slices)
                 .map(slice -> {
                     subscriber.onWritten(slice.endsSharedLine());
