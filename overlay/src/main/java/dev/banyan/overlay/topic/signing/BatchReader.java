@@ -131,6 +131,7 @@ public final class BatchReader {
     }
 
     /** Takes a copy of the next bytes, which may begin and end within a message. */
+    @SuppressWarnings("ReferenceEquality") // detects an array that is kept instead of copied
     public void add(byte[] bytes, int offset, int length) {
         int skipped = (int) Math.min(skipBytes, length);
         skipBytes -= skipped;
