@@ -6,6 +6,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.engine.live.ReassemblyBudget;
 import dev.banyan.overlay.engine.live.core.EndCause;
 import dev.banyan.overlay.engine.live.core.GapReason;
 import dev.banyan.overlay.engine.live.core.LiveEffect;
@@ -55,7 +56,7 @@ final class DeliveryDecoder<T> {
     private final TopicCodec<T> codec;
     private final RecipientResolver resolver;
     private final Predicate<OverlayException> skipsUndecodable;
-    private final ReassemblyBudget reassembly;
+    private ReassemblyBudget reassembly;
     private final int lostLimit;
     private final Map<StreamId, StreamState> streams = new HashMap<>();
     /** The lost streams, which may resume; oldest first. */
@@ -128,9 +129,9 @@ final class DeliveryDecoder<T> {
         return consumedBytes;
     }
 
-    /** For a subscription that must lose no message. The stream protocol still bounds the number of partial messages. */
-    void removeReassemblyLimit() {
-        reassembly.removeLimit();
+    /** Replaces the subscription's own budget. Call before the first event. */
+    void setReassemblyBudget(ReassemblyBudget budget) {
+        reassembly = budget;
     }
 
     long partialBytes() {
@@ -366,9 +367,10 @@ final class DeliveryDecoder<T> {
         pending.add(new Delivery.PublisherEnded<>(PublisherId.NONE, Delivery.PublisherEnded.Cause.CLOSED));
     }
 
-    /** Releases the unread input. */
+    /** Releases the unread input and the partial messages. */
     void releaseInput() {
         streams.values().forEach(state -> state.reader.releaseInput());
+        streams.values().forEach(state -> state.reader.releaseReassemblyBuffer());
         current = null;
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.engine.live.ReassemblyBudget;
 import dev.banyan.overlay.engine.live.SubscriberListener;
 import dev.banyan.overlay.engine.live.core.EndCause;
 import dev.banyan.overlay.engine.live.core.GapReason;
@@ -45,7 +46,7 @@ final class Inbox implements SubscriberListener {
     private final Executor callbacks;
     private final Runnable wake;
     private volatile boolean closed;
-    private volatile boolean sharesMessages;
+    private volatile @Nullable ReassemblyBudget sharingBudget;
 
     /**
      * @param callbacks the executor on which {@link #whenReady} completes
@@ -96,13 +97,13 @@ final class Inbox implements SubscriberListener {
     }
 
     /** Call before subscribing. */
-    void shareMessages() {
-        sharesMessages = true;
+    void shareMessages(ReassemblyBudget budget) {
+        sharingBudget = budget;
     }
 
     @Override
-    public boolean sharesMessages() {
-        return sharesMessages;
+    public @Nullable ReassemblyBudget sharingBudget() {
+        return sharingBudget;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.engine.live.ReassemblyBudget;
 import io.netty.buffer.ByteBuf;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

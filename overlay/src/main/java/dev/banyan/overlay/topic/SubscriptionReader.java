@@ -9,6 +9,7 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.engine.live.IncomingStreams;
+import dev.banyan.overlay.engine.live.ReassemblyBudget;
 import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
 import dev.banyan.overlay.topic.store.ReplayRequest;
@@ -81,7 +82,8 @@ final class SubscriptionReader<T> {
     /** Call before {@link #open}. */
     void share(SharedDelivery sharing) {
         bufferBytes = Math.min(bufferBytes, sharing.bufferBytesMax());
-        inbox.shareMessages();
+        inbox.shareMessages(sharing.assemblies());
+        decoder.setReassemblyBudget(sharing.copies());
     }
 
     void open(ListenOptions options) {
@@ -102,7 +104,9 @@ final class SubscriptionReader<T> {
                 inbox.interrupted();
             }
             if (request.policy() == SlowPolicy.BLOCK) {
-                decoder.removeReassemblyLimit();
+                // It must lose no message. The stream protocol still bounds the number of partial messages.
+                decoder.setReassemblyBudget(
+                        new ReassemblyBudget(Long.MAX_VALUE, wiring.settings().reassembledBytesMax()));
             }
             incoming = wiring.streams().subscribe(wiring.key(), request.start(), request.policy(), inbox);
         } else {

@@ -9,6 +9,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Records;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.engine.live.ReassemblyBudget;
 import dev.banyan.overlay.engine.live.core.EndCause;
 import dev.banyan.overlay.engine.live.core.GapReason;
 import dev.banyan.overlay.engine.live.core.LiveEffect;
@@ -237,13 +238,12 @@ class DeliveryDecoderTest {
     }
 
     @Test
-    void aMessageTooLargeForTheHeapIsAGapEvenUnderTheBlockingPolicy() {
+    void aMessageTooLargeForTheHeapIsAGap() {
         DeliveryDecoder<byte[]> small = new DeliveryDecoder<>(
                 TopicCodec.bytes(),
                 Records.with(ManualRuntime.settings(), "reassembledBytesMax", 50_000),
                 OnlyMember.A,
                 _ -> false);
-        small.removeReassemblyLimit();
         byte[] message = Frames.message(Headers.NONE, new byte[100_000]);
         small.streamStarted(STREAM, StreamPosition.START, 1);
         small.bytesDelivered(STREAM, Unpooled.wrappedBuffer(message, 0, 8192));
@@ -278,6 +278,26 @@ class DeliveryDecoderTest {
                 .isInstanceOfSatisfying(
                         Delivery.Gap.class, gap -> assertThat(gap.reason()).isEqualTo(Delivery.Gap.Reason.NO_ROOM));
         assertThat(small.consumedBytes()).isEqualTo(message.length);
+    }
+
+    @Test
+    void subscriptionsWithACommonBudgetCompeteForItUntilTheyClose() {
+        byte[] message = Frames.message("x".repeat(100));
+        ReassemblyBudget common = new ReassemblyBudget(150, 150);
+        DeliveryDecoder<String> other =
+                new DeliveryDecoder<>(TopicCodec.text(), ManualRuntime.settings(), OnlyMember.A, _ -> false);
+        other.setReassemblyBudget(common);
+        other.streamStarted(STREAM, StreamPosition.START, 1);
+        other.bytesDelivered(STREAM, Unpooled.wrappedBuffer(half(message)));
+        assertThat(other.next()).isNull();
+        reception.setReassemblyBudget(common);
+        started(0, 1);
+        delivered(half(message));
+
+        assertThat(delivered(Arrays.copyOfRange(message, message.length / 2, message.length)))
+                .containsExactly("1..1 NO_ROOM");
+        other.releaseInput();
+        assertThat(common.heldBytes()).isZero();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.engine.live.ReassemblyBudget;
 import dev.banyan.overlay.topic.MessageReader.Found;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

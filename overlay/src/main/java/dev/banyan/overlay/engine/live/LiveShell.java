@@ -141,8 +141,7 @@ public final class LiveShell implements LiveStreams {
             StreamId.requireValidTopic(topic);
         }
         long number = subscriptionNumbers.incrementAndGet();
-        LocalSubscription subscription =
-                new LocalSubscription(this, number, listener, wiring.settings().windowBytes());
+        LocalSubscription subscription = new LocalSubscription(this, number, listener);
         Runnable open = () -> {
             if (closed) {
                 listener.closed(closeReason, true);
@@ -186,7 +185,9 @@ public final class LiveShell implements LiveStreams {
     }
 
     void unsubscribe(long number) {
-        if (endpoints.removeSubscription(number) != null) {
+        LocalSubscription removed = endpoints.removeSubscription(number);
+        if (removed != null) {
+            removed.onRemoved();
             feedAndRun((core, now) -> core.unsubscribed(now, number));
         }
     }

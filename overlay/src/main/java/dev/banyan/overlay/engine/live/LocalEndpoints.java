@@ -59,6 +59,7 @@ final class LocalEndpoints {
         publishers.clear();
         subscriptions.clear();
         failing.forEach(publisher -> publisher.fail(reason));
+        closing.forEach(LocalSubscription::onRemoved);
         closing.forEach(subscription -> subscription.listener().closed(reason, failure));
     }
 }

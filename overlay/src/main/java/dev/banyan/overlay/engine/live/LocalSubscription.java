@@ -13,11 +13,12 @@ final class LocalSubscription implements IncomingStreams {
     private final AtomicLong totalGrantedBytes = new AtomicLong();
     private final AtomicBoolean grantScheduled = new AtomicBoolean();
 
-    /** Null unless the listener {@linkplain SubscriberListener#sharesMessages shares messages}. */
+    /** Null unless the listener {@linkplain SubscriberListener#sharingBudget shares messages}. */
     private final @Nullable SharedMessages shared;
 
-    LocalSubscription(LiveShell shell, long number, SubscriberListener listener, long windowBytes) {
-        this.shared = listener.sharesMessages() ? new SharedMessages(listener, windowBytes / 2) : null;
+    LocalSubscription(LiveShell shell, long number, SubscriberListener listener) {
+        ReassemblyBudget budget = listener.sharingBudget();
+        this.shared = budget == null ? null : new SharedMessages(listener, budget);
         this.shell = shell;
         this.number = number;
         this.listener = listener;
@@ -41,6 +42,12 @@ final class LocalSubscription implements IncomingStreams {
             shared.restart(stream);
         }
         return listener;
+    }
+
+    void onRemoved() {
+        if (shared != null) {
+            shared.close();
+        }
     }
 
     @Override

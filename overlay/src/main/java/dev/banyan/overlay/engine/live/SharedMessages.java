@@ -7,6 +7,7 @@ import io.netty.buffer.UnpooledHeapByteBuf;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,11 @@ public final class SharedMessages {
     /** The array of a message, which lives only as long as a subscriber has it. */
     static final class Assembly extends WeakReference<byte[]> {
         private int filledBytes;
+
+        /** Charged to the budget until the message is complete, or no subscription reads it any more. */
+        private int chargedBytes;
+
+        private int readerCount;
 
         private Assembly(byte[] array, int filledBytes) {
             super(array);
@@ -47,15 +53,15 @@ public final class SharedMessages {
     }
 
     private final SubscriberListener listener;
-    private final long sharedBytesMax;
+    private final ReassemblyBudget budget;
     private final Map<StreamId, Reading> readings = new HashMap<>();
     private long receivedBytes;
     private long passedBytes;
 
-    /** @param sharedBytesMax limits the allocation that a false length in a header can cause */
-    SharedMessages(SubscriberListener listener, long sharedBytesMax) {
+    /** @param budget for the incomplete shared messages; one that does not fit is passed on in fragments */
+    SharedMessages(SubscriberListener listener, ReassemblyBudget budget) {
         this.listener = listener;
-        this.sharedBytesMax = sharedBytesMax;
+        this.budget = budget;
     }
 
     /** Whether the owner of a delivered buffer may keep its array instead of a copy. It must not modify the array. */
@@ -65,7 +71,27 @@ public final class SharedMessages {
 
     /** Drops the incomplete message of a stream. Its next bytes must begin a message. */
     void restart(StreamId stream) {
-        readings.remove(stream);
+        Reading reading = readings.remove(stream);
+        if (reading != null && reading.part != null) {
+            leave(reading.part);
+        }
+    }
+
+    /** Drops the incomplete messages of all streams. */
+    void close() {
+        List.copyOf(readings.keySet()).forEach(this::restart);
+    }
+
+    private void leave(Part part) {
+        Assembly assembly = part.assembly;
+        boolean isComplete = assembly.filledBytes == part.array.length;
+        if (assembly.chargedBytes > 0 && (isComplete || --assembly.readerCount == 0)) {
+            budget.release(assembly.chargedBytes);
+            assembly.chargedBytes = 0;
+            if (!isComplete) {
+                assembly.clear();
+            }
+        }
     }
 
     /** Returns the credit for the core: the listener's, plus the withheld bytes. While any is left, it also covers the begun messages. */
@@ -124,29 +150,37 @@ public final class SharedMessages {
         }
         if (reading.offset == part.end()) {
             int word = ByteBuffer.wrap(part.array).getInt();
-            if (part.array.length == Integer.BYTES && isShared(word)) {
-                reading.part = sharedPart(log.assemblies(), part.start, word);
-            } else {
-                reading.part = null;
+            leave(part);
+            reading.part = part.array.length == Integer.BYTES && isShared(word)
+                    ? sharedPart(log.assemblies(), part.start, word)
+                    : null;
+            if (reading.part == null) {
                 reading.copyUntil = part.start + length(word);
                 pass(stream, Unpooled.wrappedBuffer(part.array));
             }
         }
     }
 
-    private static Part sharedPart(SortedMap<Long, Assembly> assemblies, long start, int word) {
+    /** Joins or begins the assembly of a message. Returns null if the budget has no room for it. */
+    private @Nullable Part sharedPart(SortedMap<Long, Assembly> assemblies, long start, int word) {
         Assembly assembly = assemblies.get(start);
         byte[] array = assembly == null ? null : assembly.get();
         if (assembly == null || array == null) {
+            if (!budget.tryReserve(length(word), MessageFormat.bodyBytes(word))) {
+                return null;
+            }
             array = ByteBuffer.allocate((int) length(word)).putInt(word).array();
             assembly = new Assembly(array, Integer.BYTES);
+            assembly.chargedBytes = array.length;
             assemblies.put(start, assembly);
         }
+        assembly.readerCount++;
         return new Part(start, array, assembly);
     }
 
-    private boolean isShared(int lengthWord) {
-        return length(lengthWord) >= SHARED_BYTES_MIN && length(lengthWord) <= sharedBytesMax;
+    private static boolean isShared(int lengthWord) {
+        return length(lengthWord) >= SHARED_BYTES_MIN
+                && MessageFormat.bodyBytes(lengthWord) <= MessageFormat.BODY_BYTES_MAX;
     }
 
     private static long length(int lengthWord) {

@@ -7,6 +7,7 @@ import dev.banyan.overlay.engine.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** The callbacks of a local subscription. They run on the group's event loop and must not block. */
 public interface SubscriberListener {
@@ -29,9 +30,9 @@ public interface SubscriberListener {
      */
     void delivered(StreamId stream, ByteBuf bytes);
 
-    /** Whether the listener never modifies a delivered buffer, and so can get {@link SharedMessages}. Constant; any thread. */
-    default boolean sharesMessages() {
-        return false;
+    /** Returns the budget for {@link SharedMessages}, or null if the listener may modify a delivered buffer. Constant; any thread. */
+    default @Nullable ReassemblyBudget sharingBudget() {
+        return null;
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic.signing;
 
 import dev.banyan.overlay.engine.live.IncomingStreams;
+import dev.banyan.overlay.engine.live.ReassemblyBudget;
 import dev.banyan.overlay.engine.live.SubscriberListener;
 import dev.banyan.overlay.engine.live.core.EndCause;
 import dev.banyan.overlay.engine.live.core.GapReason;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -148,8 +150,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     }
 
     @Override
-    public boolean sharesMessages() {
-        return listener.sharesMessages();
+    public @Nullable ReassemblyBudget sharingBudget() {
+        return listener.sharingBudget();
     }
 
     @Override

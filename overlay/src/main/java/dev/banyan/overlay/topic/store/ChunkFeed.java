@@ -2,6 +2,7 @@ package dev.banyan.overlay.topic.store;
 
 import dev.banyan.overlay.engine.live.IncomingStreams;
 import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.engine.live.ReassemblyBudget;
 import dev.banyan.overlay.engine.live.SubscriberListener;
 import dev.banyan.overlay.engine.live.core.EndCause;
 import dev.banyan.overlay.engine.live.core.GapReason;
@@ -39,8 +40,8 @@ final class ChunkFeed implements SubscriberListener {
 
         default void dropped() {}
 
-        default boolean sharesMessages() {
-            return false;
+        default @Nullable ReassemblyBudget sharingBudget() {
+            return null;
         }
 
         default void mayHaveMissed(StreamKey stream, long last) {
@@ -110,8 +111,8 @@ final class ChunkFeed implements SubscriberListener {
     }
 
     @Override
-    public boolean sharesMessages() {
-        return receiver.sharesMessages();
+    public @Nullable ReassemblyBudget sharingBudget() {
+        return receiver.sharingBudget();
     }
 
     @Override

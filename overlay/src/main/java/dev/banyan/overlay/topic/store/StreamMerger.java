@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic.store;
 
 import dev.banyan.overlay.PublisherId;
+import dev.banyan.overlay.engine.live.ReassemblyBudget;
 import dev.banyan.overlay.engine.live.core.EndCause;
 import dev.banyan.overlay.engine.live.core.GapReason;
 import dev.banyan.overlay.engine.live.core.LiveEffect;
@@ -352,8 +353,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     }
 
     @Override
-    public boolean sharesMessages() {
-        return request.listener().sharesMessages();
+    public @Nullable ReassemblyBudget sharingBudget() {
+        return request.listener().sharingBudget();
     }
 
     @Override

@@ -26,10 +26,11 @@ class SharedMessagesTest {
     private static final StreamId STREAM = new StreamId("t", new NodeId("a", 1, "a:1"), 1);
     private static final int LARGE = 20_000;
 
+    private final ReassemblyBudget budget = new ReassemblyBudget(LARGE, LARGE);
     private final LiveLogs logs = new LiveLogs(UnpooledByteBufAllocator.DEFAULT);
 
     private final class Reader implements SubscriberListener {
-        final SharedMessages shared = new SharedMessages(this, 2 * LARGE);
+        final SharedMessages shared = new SharedMessages(this, budget);
         final ByteArrayOutputStream received = new ByteArrayOutputStream();
         final List<byte[]> largeArrays = new ArrayList<>();
 
@@ -64,7 +65,7 @@ class SharedMessagesTest {
 
     @BeforeEach
     void beginLog() {
-        logs.begin(STREAM, StreamPosition.START);
+        logs.begin(STREAM, 0, StreamPosition.START);
     }
 
     @AfterEach
@@ -103,6 +104,37 @@ class SharedMessagesTest {
         assertThat(first.largeArrays)
                 .hasSize(2)
                 .zipSatisfy(second.largeArrays, (one, other) -> assertThat(one).isSameAs(other));
+    }
+
+    @Test
+    void anAssemblyIsChargedOnceUntilItIsCompleteOrAbandoned() {
+        logs.append(STREAM, Unpooled.wrappedBuffer(messages(LARGE)));
+        Reader first = new Reader();
+        Reader second = new Reader();
+        first.read(0, 100);
+        second.read(0, 100);
+        first.shared.restart(STREAM);
+        assertThat(budget.heldBytes()).isEqualTo(LARGE);
+        second.shared.close();
+        assertThat(budget.heldBytes()).isZero();
+
+        first.read(0, 100);
+        assertThat(budget.heldBytes()).isEqualTo(LARGE);
+        second.read(0, LARGE);
+        assertThat(budget.heldBytes()).isZero();
+        first.shared.close();
+        assertThat(budget.heldBytes()).isZero();
+    }
+
+    @Test
+    void aMessageWithoutRoomIsPassedOnInFragments() {
+        logs.append(STREAM, Unpooled.wrappedBuffer(messages(LARGE)));
+        assertThat(budget.tryReserve(1, 1)).isTrue();
+        Reader reader = new Reader();
+        reader.read(0, 100);
+
+        assertThat(reader.received.size()).isEqualTo(100);
+        assertThat(budget.heldBytes()).isEqualTo(1);
     }
 
     @Test

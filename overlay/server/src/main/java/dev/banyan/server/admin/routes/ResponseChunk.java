@@ -17,7 +17,8 @@ record ResponseChunk(ByteString bytes, boolean endsSharedLine) {
         return new ResponseChunk(bytes.concat(next.bytes), endsSharedLine || next.endsSharedLine);
     }
 
-    /** Splits the chunk, so that a connection's progress is visible. The result can be iterated once, and then retains no bytes. */
+    /** Splits the chunk, so that a connection buffers little of it. The result can be iterated once, and then retains no bytes. */
+    @SuppressWarnings("StreamToIterable") // mapConcat iterates once
     Iterable<ResponseChunk> slices() {
         Queue<ResponseChunk> slices = new ArrayDeque<>();
         for (ByteString rest = bytes; rest.nonEmpty(); rest = rest.drop(SLICE_BYTES)) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * time. While the budget is exhausted, further messages wait, and stalled subscribers are disconnected. Thread-safe.
  */
 final class SharedLines {
-    /** A subscriber is stalled if it has not accepted any bytes of a message for this long. */
+    /** A subscriber is stalled if it has been writing one message for this long, even if it still accepts bytes. */
     static final Duration STALL_TIME = Duration.ofSeconds(10);
 
     private static final long RETRY_MILLIS = 100;
@@ -84,14 +84,13 @@ final class SharedLines {
         long nowNanos = nanoClock.getAsLong();
         while (chargedBytes >= budgetBytes) {
             Subscriber slowest = writers.stream()
-                    .max(Comparator.comparingLong(writer -> nowNanos - writer.progressNanos))
-                    .filter(writer -> nowNanos - writer.progressNanos >= STALL_TIME.toNanos())
+                    .max(Comparator.comparingLong(writer -> nowNanos - writer.admittedNanos))
+                    .filter(writer -> nowNanos - writer.admittedNanos >= STALL_TIME.toNanos())
                     .orElse(null);
             if (slowest == null) {
                 return false;
             }
-            slowest.close();
-            slowest.killSwitch.abort(new OverlayException("a subscriber has stopped reading, and the messages for HTTP"
+            slowest.abort(new OverlayException("a subscriber reads too slowly, and the messages for HTTP"
                     + " subscribers fill their " + budgetBytes + " bytes, an eighth of the heap"));
         }
         return true;
@@ -108,7 +107,7 @@ final class SharedLines {
         private final Queue<Line> held = new ArrayDeque<>();
 
         private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
-        private volatile long progressNanos;
+        private long admittedNanos;
         private boolean closed;
 
         /** @param sharedBytesMin smaller messages are encoded for this subscriber alone, outside the budget */
@@ -159,7 +158,7 @@ final class SharedLines {
                     chargedBytes += line.chargedBytes;
                 }
                 written = new CompletableFuture<>();
-                progressNanos = nanoClock.getAsLong();
+                admittedNanos = nanoClock.getAsLong();
                 writers.add(this);
                 return CompletableFuture.completedFuture(line.json);
             }
@@ -167,7 +166,6 @@ final class SharedLines {
 
         /** Records that the connection has accepted bytes, which may be the last ones of a shared message. */
         void onWritten(boolean endsSharedLine) {
-            progressNanos = nanoClock.getAsLong();
             if (endsSharedLine) {
                 releaseOldest();
             }
@@ -183,6 +181,22 @@ final class SharedLines {
                 writers.remove(this);
                 written.complete(null);
             }
+        }
+
+        /** Releases all messages and fails the response, even one that starts later. */
+        void abort(Throwable cause) {
+            close();
+            killSwitch.abort(cause);
+        }
+
+        /** Aborts the subscriber if its response fails to start, because nothing else would then release its messages. */
+        void abortUnless(CompletionStage<?> started) {
+            started.exceptionallyAsync(
+                    cause -> {
+                        abort(cause);
+                        return null;
+                    },
+                    executor);
         }
 
         /** Releases all messages. Idempotent. */

@@ -7,6 +7,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SlowPolicy;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicDelivery;
+import dev.banyan.overlay.engine.live.ReassemblyBudget;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.overlay.topic.SharedDelivery;
 import dev.banyan.server.admin.AdminSettings;
@@ -78,6 +79,7 @@ final class SubscribeRoutes extends AllDirectives {
     private final OpenStreams subscriberStreams;
 
     private final Duration keepAlive;
+    private final Duration requestTimeout;
 
     /** A random number in the IDs of Server-Sent Events, to tell this run's IDs from those of other runs or nodes. */
     private final long runId = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
@@ -86,6 +88,8 @@ final class SubscribeRoutes extends AllDirectives {
     private final Attributes cancelIfUnsent;
 
     private final DurableSessions sessions = new DurableSessions();
+    private final ReassemblyBudget assemblies = new ReassemblyBudget(HEAP_BYTES / 4, HEAP_BYTES / 8);
+    private final ReassemblyBudget copies = new ReassemblyBudget(HEAP_BYTES / 8, HEAP_BYTES / 8);
     private final SharedLines sharedLines;
 
     /** For subscribers with {@link SlowPolicy#BLOCK}, which are never disconnected. They stop their publishers instead. */
@@ -104,6 +108,7 @@ final class SubscribeRoutes extends AllDirectives {
                 settings.subscriberLimit(),
                 "subscribers is reached; close one, or raise banyan.admin.subscriber-limit");
         this.keepAlive = HttpSettings.keepAlive(settings);
+        this.requestTimeout = settings.requestTimeout();
         this.cancelIfUnsent = ActorAttributes.streamSubscriptionTimeout(
                 settings.requestTimeout(), StreamSubscriptionTimeoutTerminationMode.cancel());
     }
@@ -134,7 +139,7 @@ final class SubscribeRoutes extends AllDirectives {
         boolean isPattern = query.flag("pattern");
         Source<TopicDelivery<byte[]>, Subscription> deliveries = authorizedSource(
                         access, topic, query, sse.map(EventStream::options).orElse(requested))
-                .addAttributes(Attributes.apply(new SharedDelivery(bufferBytes)));
+                .addAttributes(Attributes.apply(new SharedDelivery(bufferBytes, assemblies, copies)));
         Source<SubscriptionEvent, Subscription> source = sse.map(stream -> stream.trackCursor(deliveries))
                 .orElse(deliveries)
                 .mapAsync(1, next -> subscriber.encode(next.topic(), next.delivery(), isPattern ? next.topic() : null));
@@ -299,6 +304,8 @@ final class SubscribeRoutes extends AllDirectives {
                 .toMat(Sink.<ResponseChunk>asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.right())
                 .withAttributes(ActorAttributes.dispatcher(DISPATCHER).and(cancelIfUnsent))
                 .run(system);
+        CompletableFuture<NotUsed> started = new CompletableFuture<>();
+        subscriber.abortUnless(started.orTimeout(requestTimeout.toMillis(), TimeUnit.MILLISECONDS));
         // Events have their own heartbeats, which can be late under load. A keep-alive must not get between slices.
         ResponseChunk idle = new ResponseChunk(isSse ? EventStream.KEEP_ALIVE : Responses.LINE_END, false);
         return Source.fromPublisher(chunks)
@@ -310,6 +317,7 @@ final class SubscribeRoutes extends AllDirectives {
                 })
                 .via(subscriber.killSwitch.flow())
                 .watchTermination((notUsed, end) -> {
+                    started.complete(notUsed);
                     end.whenCompleteAsync((_, _) -> subscriber.close(), Runnable::run);
                     return notUsed;
                 })

@@ -7,6 +7,7 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Headers;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
@@ -75,11 +76,24 @@ class SharedLinesTest {
     }
 
     @Test
-    void aFullBudgetDropsOnlyTheStalledSubscriber() {
+    void aResponseThatNeverStartsReleasesItsMessages() {
         assertThat(encode(first, 1)).isCompleted();
         assertThat(encode(second, 2)).isCompleted();
+        first.abortUnless(CompletableFuture.failedFuture(new TimeoutException()));
+        second.abortUnless(CompletableFuture.completedFuture(true));
+
+        assertThat(encode(third, 3)).isCompleted();
+        second.onWritten(true);
+        assertThat(encode(second, 3)).isCompleted();
+    }
+
+    @Test
+    void aFullBudgetDropsOnlyTheSlowestSubscriberEvenIfItStillReads() {
+        assertThat(encode(first, 1)).isCompleted();
+        nowNanos.incrementAndGet();
+        assertThat(encode(second, 2)).isCompleted();
         nowNanos.addAndGet(SharedLines.STALL_TIME.toNanos());
-        second.onWritten(false);
+        first.onWritten(false);
 
         assertThat(encode(third, 3)).isCompleted();
         assertThat(encode(first, 3)).isNotDone();

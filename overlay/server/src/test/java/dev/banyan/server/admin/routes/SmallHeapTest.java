@@ -74,9 +74,9 @@ class SmallHeapTest {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "stored"})
     void aLargeMessageReachesSubscribersWhoseCopiesWouldNotFit(String topic) throws Exception {
-        String value = "x".repeat(2 << 20);
+        String value = "x".repeat(4_000_000);
         List<EventReader> readers = new ArrayList<>();
-        for (int i = 0; i < 150; i++) {
+        for (int i = 0; i < 80; i++) {
             readers.add(new EventReader(CLIENT, request(topic + "/messages")));
         }
         for (EventReader reader : readers) {
@@ -84,16 +84,18 @@ class SmallHeapTest {
         }
 
         // While a subscriber is busy with the first message, the others wait in its stream.
-        int count = topic.equals("plain") ? 4 : 1;
+        int count = topic.equals("plain") ? 2 : 1;
         for (int i = 0; i < count; i++) {
             assertThat(post(topic + "/messages", value).join().statusCode()).isEqualTo(200);
         }
-        for (EventReader reader : readers) {
-            try (reader) {
-                for (int i = 0; i < count; i++) {
-                    assertThat(reader.nextValue().equals(value)).isTrue();
-                }
+        // The other subscribers do not read, so the node keeps the messages for them.
+        for (EventReader reader : readers.subList(readers.size() - 4, readers.size())) {
+            for (int i = 0; i < count; i++) {
+                assertThat(reader.nextValue().equals(value)).isTrue();
             }
+        }
+        for (EventReader reader : readers) {
+            reader.close();
         }
     }
 
