@@ -1,6 +1,5 @@
 package dev.banyan.overlay.engine.live.core;
 
-import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 
@@ -117,8 +116,8 @@ final class Publishers {
                 waiting.remove(id);
                 refuse(
                         id,
-                        "it has waited " + Durations.format(WAIT_MAX)
-                                + " for the messages of closed publishers to be delivered; look for a stalled subscription"
+                        "it has waited " + WAIT_MAX.toSeconds()
+                                + " s for the messages of closed publishers to be delivered; look for a stalled subscription"
                                 + " with the policy BLOCK, or raise banyan.live.stream-limit on all members");
             }
         });
