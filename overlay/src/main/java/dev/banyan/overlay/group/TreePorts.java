@@ -3,6 +3,7 @@ package dev.banyan.overlay.group;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.engine.live.LiveShell;
 import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkEnd;
 import dev.banyan.overlay.net.link.OfferedLink;

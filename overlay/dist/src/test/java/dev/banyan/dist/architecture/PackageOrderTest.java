@@ -63,7 +63,7 @@ class PackageOrderTest {
 
     @Test
     void featuresReachTheGroupOnlyThroughItsContext() {
-        String context = "GroupContext|GroupHost|GroupSettings|TransferFeature|Callbacks|DataAddress|Recipients";
+        String context = "GroupContext|GroupHost|GroupSettings|TransferFeature|Callbacks|Recipients";
         noClasses()
                 .that(in("overlay.topic.. overlay.files.. overlay.deploy.."))
                 .should()

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.net.admission.PendingConnections;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.security.TestAuthority;
 import dev.banyan.overlay.node.Nodes;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.banyan.overlay.group.enrol;
 import dev.banyan.overlay.base.digest.FieldReader;
 import dev.banyan.overlay.base.digest.FieldWriter;
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.security.CertificateNames;
 import dev.banyan.overlay.net.security.NodeNames;
 import dev.banyan.tree.config.Names;

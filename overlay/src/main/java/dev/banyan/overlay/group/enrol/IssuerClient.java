@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.enrol;
 
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.enrol.EnrolResponse.Cause;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.EnrolmentPort;
 import dev.banyan.overlay.net.link.frame.Frame;
 import dev.banyan.overlay.net.link.frame.FrameTypes;

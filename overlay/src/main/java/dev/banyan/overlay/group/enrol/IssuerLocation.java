@@ -2,7 +2,7 @@ package dev.banyan.overlay.group.enrol;
 
 import dev.banyan.overlay.base.digest.FieldReader;
 import dev.banyan.overlay.base.digest.FieldWriter;
-import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.net.link.DataAddress;
 import java.util.List;
 
 /**

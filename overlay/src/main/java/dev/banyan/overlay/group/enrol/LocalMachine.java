@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.enrol;
 
 import dev.banyan.overlay.base.platform.ProcFiles;
-import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.proxy.HttpProxy;
 import dev.banyan.overlay.net.proxy.ProxySettings;
 import dev.banyan.tree.config.Names;

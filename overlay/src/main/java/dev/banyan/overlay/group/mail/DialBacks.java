@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group.mail;
 
-import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkEnd;
 import dev.banyan.overlay.net.link.LinkListener;

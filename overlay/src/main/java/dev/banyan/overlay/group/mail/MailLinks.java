@@ -1,9 +1,9 @@
 package dev.banyan.overlay.group.mail;
 
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.mail.core.MailPool;
 import dev.banyan.overlay.group.seed.core.SeedMessage;
 import dev.banyan.overlay.net.baseline.MailScreen;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkEnd;
 import dev.banyan.overlay.net.link.LinkListener;

@@ -2,8 +2,8 @@ package dev.banyan.overlay.group.membership;
 
 import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.base.threads.LibraryThreads;
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.membership.core.SeedList;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.Hosts;
 import io.netty.util.NetUtil;
 import java.net.Inet6Address;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.records;
 
 import dev.banyan.overlay.group.Callbacks;
-import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.Link;
 import dev.banyan.overlay.net.link.LinkEnd;
 import dev.banyan.overlay.net.link.LinkListener;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.node.config;
 
-import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.ListenSettings;
 import dev.banyan.overlay.net.security.SecuritySettings;
 import dev.banyan.tree.config.Section;

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.node.control;
 
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.seed.core.RememberedNetwork;
 import dev.banyan.overlay.group.seed.core.SeedAddress;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.protocol.Connectivity;
 import java.util.ArrayList;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import dev.banyan.overlay.Overlay;
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.net.link.frame.FrameTypes;
 import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.overlay.net.link.handshake.HandshakeCodec;

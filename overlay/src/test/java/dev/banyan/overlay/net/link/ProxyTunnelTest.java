@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.net.link.TestLinks.Node;
 import dev.banyan.overlay.net.link.TestLinks.Recorder;
 import dev.banyan.overlay.net.link.frame.LinkKind;

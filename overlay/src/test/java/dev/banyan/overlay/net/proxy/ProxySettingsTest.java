@@ -3,7 +3,7 @@ package dev.banyan.overlay.net.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.TestLinks;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.enrol.IdentityDirectory;
 import dev.banyan.overlay.group.enrol.IssuerLocation;
 import dev.banyan.overlay.group.enrol.RouteSearch;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.proxy.ProxySettings;
 import dev.banyan.overlay.net.proxy.ProxyVariables;
 import dev.banyan.server.cli.CommandFailedException;

@@ -1,8 +1,8 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.enrol.IssuerLocation;
 import dev.banyan.overlay.group.enrol.JoinToken;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.ListenSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeSettings;

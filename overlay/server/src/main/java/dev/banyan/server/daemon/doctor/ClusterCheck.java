@@ -2,13 +2,13 @@ package dev.banyan.server.daemon.doctor;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.membership.SeedCheck;
 import dev.banyan.overlay.group.membership.SeedCheck.Diagnosis;
 import dev.banyan.overlay.group.membership.SeedCheck.Outcome;
 import dev.banyan.overlay.group.membership.SeedLookup;
 import dev.banyan.overlay.group.membership.core.SeedList;
 import dev.banyan.overlay.group.status.NodeStatus;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.LinkServiceException;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.control.SeedProbe;

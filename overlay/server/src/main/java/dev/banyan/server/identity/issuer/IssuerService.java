@@ -2,7 +2,6 @@ package dev.banyan.server.identity.issuer;
 
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.enrol.Declaration;
 import dev.banyan.overlay.group.enrol.EnrolException;
 import dev.banyan.overlay.group.enrol.EnrolResponse;
@@ -16,6 +15,7 @@ import dev.banyan.overlay.group.records.RecordSignatures;
 import dev.banyan.overlay.group.records.RevocationSweep;
 import dev.banyan.overlay.group.records.core.DurableRecord;
 import dev.banyan.overlay.group.records.core.RecordTable;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.link.EnrolmentPort;
 import dev.banyan.overlay.net.link.Hosts;
 import dev.banyan.overlay.net.security.CertificateNames;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.enrol.Enrolment;
 import dev.banyan.overlay.group.enrol.IssuerLocation;
 import dev.banyan.overlay.group.enrol.JoinToken;
 import dev.banyan.overlay.group.enrol.RouteSearch;
+import dev.banyan.overlay.net.link.DataAddress;
 import dev.banyan.overlay.net.proxy.MockProxy;
 import dev.banyan.overlay.net.proxy.ProxySettings;
 import dev.banyan.server.cli.ExitCode;

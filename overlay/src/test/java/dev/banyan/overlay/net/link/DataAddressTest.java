@@ -1,4 +1,4 @@
-package dev.banyan.overlay.group;
+package dev.banyan.overlay.net.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,7 +1,5 @@
-package dev.banyan.overlay.group;
+package dev.banyan.overlay.net.link;
 
-import dev.banyan.overlay.net.link.Hosts;
-import dev.banyan.overlay.net.link.LinkService;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
