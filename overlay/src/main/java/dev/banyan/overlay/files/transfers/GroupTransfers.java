@@ -26,7 +26,6 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
-import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
 import dev.banyan.overlay.files.release.Releases;
 import dev.banyan.overlay.files.release.receive.ReceiveCompletion;
@@ -287,7 +286,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         String note = "queued, because " + effect.reason();
         Optional.ofNullable(sending.get(effect.header().id()))
                 .ifPresent(send -> send.transfer().addNotes(List.of(note)));
-        if (!(effect.header().kind() instanceof TransferKind.DryRun)) {
+        if (effect.header().kind().sendsChunks()) {
             history.queued(effect.header(), note);
         }
     }
