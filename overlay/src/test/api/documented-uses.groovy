@@ -24,7 +24,7 @@ jApiClasses.each { type ->
         }
     }
     if (!(name in words)) {
-        withdraw(type)
+        ([type, type.superclass] + type.interfaces).each(withdraw)
     }
     type.methods.findAll { it.name in announced.getOrDefault(type.fullyQualifiedName, []) }.each(withdraw)
     if (!constructed) {
