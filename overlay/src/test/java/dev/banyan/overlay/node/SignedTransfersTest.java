@@ -281,6 +281,7 @@ class SignedTransfersTest {
                 "web");
         // The late member lacks the version of the rollback, and gets it from a member that may not send.
         Map<String, Object> lateFiles = authority.issue("late");
+        relay.admit(lateFiles);
         Overlay late = nodes.start("late", settings -> strict(settings, "late", lateFiles));
         try {
             party.add("late");

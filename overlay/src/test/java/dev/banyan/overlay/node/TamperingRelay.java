@@ -18,15 +18,18 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.security.cert.Certificate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSocket;
 
 /**
  * Turns a real node into a malicious relay. It stands in front of the node's link port, with the node's key, and rewrites the frames that the node
@@ -40,6 +43,7 @@ final class TamperingRelay implements AutoCloseable {
     private final CborCodec<TransferMessage> codec = TransferSchema.codec(1 << 20);
     private final SSLServerSocket server;
     private final SSLContext asChild;
+    private final Map<Certificate, SSLContext> asOthers = new ConcurrentHashMap<>();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private volatile UnaryOperator<TransferMessage> messages = UnaryOperator.identity();
     private volatile byte[] content;
@@ -50,23 +54,36 @@ final class TamperingRelay implements AutoCloseable {
         server = (SSLServerSocket)
                 context(node).getServerSocketFactory().createServerSocket(0, 50, InetAddress.getLoopbackAddress());
         asChild = context(child);
+        server.setNeedClientAuth(true);
         background(() -> {
             while (true) {
-                Socket inbound = server.accept();
-                Socket outbound = asChild.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), nodePort);
-                sockets.addAll(List.of(inbound, outbound));
-                background(() -> {
-                    try (outbound) {
-                        inbound.getInputStream().transferTo(outbound.getOutputStream());
-                    }
-                });
-                background(() -> rewrite(outbound, inbound));
+                SSLSocket inbound = (SSLSocket) server.accept();
+                sockets.add(inbound);
+                background(() -> forward(inbound, nodePort));
             }
         });
     }
 
+    /** Lets another member reach the node under its own name. The parameter is its section {@code banyan.security}. */
+    void admit(Map<String, Object> member) throws Exception {
+        asOthers.put(signer(member).certificate(), context(member));
+    }
+
+    private void forward(SSLSocket inbound, int nodePort) throws IOException {
+        SSLContext asPeer = asOthers.getOrDefault(inbound.getSession().getPeerCertificates()[0], asChild);
+        try (Socket outbound = asPeer.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), nodePort)) {
+            sockets.add(outbound);
+            background(() -> rewrite(outbound, inbound));
+            inbound.getInputStream().transferTo(outbound.getOutputStream());
+        }
+    }
+
+    private static Signer signer(Map<String, Object> files) throws IOException {
+        return Signer.read(Path.of((String) files.get("key")), Path.of((String) files.get("certificate")));
+    }
+
     private static SSLContext context(Map<String, Object> files) throws Exception {
-        Signer signer = Signer.read(Path.of((String) files.get("key")), Path.of((String) files.get("certificate")));
+        Signer signer = signer(files);
         return ((JdkSslContext) SslContextBuilder.forServer(signer.key(), signer.chain())
                         .sslProvider(SslProvider.JDK)
                         .trustManager(InsecureTrustManagerFactory.INSTANCE)
