@@ -69,8 +69,7 @@ public record TopicSettings(
     /** Reads {@code banyan.topic}; errors name the full key. */
     public static TopicSettings from(Section topic, LiveSettings live) {
         int messageBytesMax = (int) Math.min(live.windowBytes() / MESSAGES_PER_WINDOW, MessageFormat.BODY_BYTES_MAX);
-        long largeBytes =
-                MessageFormat.HEADER_BYTES + topic.bytesBetween(0, MessageFormat.BODY_BYTES_MAX, "message-limit");
+        long largeBytes = topic.bytesBetween(0, MessageFormat.BODY_BYTES_MAX, "message-limit");
         long reassembledBytesMax = Math.clamp(
                 Runtime.getRuntime().maxMemory() / MESSAGES_PER_HEAP,
                 messageBytesMax,

@@ -356,7 +356,7 @@ class LivePublisherTest {
                 PublisherOptions.defaults(), "banyan.live.window = 64 KiB, banyan.topic.message-limit = 100000");
         assertThat(publisher.tryPublish(bytes(100_000))).isTrue();
         assertThat(failure(publisher.publish(bytes(100_001))))
-                .hasMessageContainingAll("100013", "100012", "banyan.topic.message-limit");
+                .hasMessageContainingAll("100001", "100000", "banyan.topic.message-limit");
     }
 
     @Test
