@@ -24,7 +24,8 @@ jApiClasses.each { type ->
         }
     }
     if (!(name in words)) {
-        ([type, type.superclass] + type.interfaces).each(withdraw)
+        // The members of a type that remains may be documented under another type's name.
+        ([type, type.superclass] + type.interfaces + (type.newClass.present ? [] : type.methods + type.fields)).each(withdraw)
     }
     type.methods.findAll { it.name in announced.getOrDefault(type.fullyQualifiedName, []) }.each(withdraw)
     if (!constructed) {
