@@ -27,7 +27,7 @@ jApiClasses.each { type ->
         // The members of a type that remains may be documented under another type's name.
         ([type, type.superclass] + type.interfaces + (type.newClass.present ? [] : type.methods + type.fields)).each(withdraw)
     }
-    type.methods.findAll { it.name in announced.getOrDefault(type.fullyQualifiedName, []) }.each(withdraw)
+    type.methods.findAll { it.name in announced.getOrDefault(type.fullyQualifiedName, []) }.collectMany { [it, it.returnType] }.each(withdraw)
     if (!constructed) {
         type.constructors.each(withdraw)
     }
