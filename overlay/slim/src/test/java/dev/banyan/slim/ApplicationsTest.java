@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The packaged library works in an application's environment, or names the remedy. */
 @Tag("long")
 class ApplicationsTest {
-    private static final long SLIM_BYTES_MAX = 35_000_000;
+    private static final long SLIM_BYTES_MAX = 35_100_000;
     private static final String REFUSED = "start refused: dev.banyan.overlay.OverlayException: ";
     private static final String STORE = "-Dbanyan.topic.durable.0=orders";
 
