@@ -50,7 +50,7 @@ public final class ScratchFile implements Closeable {
         content.write(position, bytes);
     }
 
-    /** Appends {@code length} bytes at {@code position} to {@code into}. What has not been written reads as zeros. */
+    /** Appends {@code length} bytes at {@code position} to {@code into}. Unwritten ranges read as zeros. */
     public void read(long position, int length, ByteBuf into) throws IOException {
         content.read(position, length, into);
     }
