@@ -118,20 +118,27 @@ class DownedNodeTest {
             leaf.send(leaf.request("/v1/state/load").POST(BodyPublishers.ofString("{\"value\":\"0.4\"}")));
             assertThat(stateChanges.next().path("value").asText()).isEqualTo("0.4");
 
-            assertThat(verifiedBytes(relay)).isLessThan(FILE_BYTES);
+            // Checked before the limit is lifted: the root may then plan other stripes for the new rates, and the chunks
+            // in flight on the former paths arrive twice.
+            for (TopicNode recipient : List.of(relay, leaf)) {
+                assertThat(transferOf(recipient).verifiedBytes()).isLessThan(FILE_BYTES);
+                assertThat(transferOf(recipient).duplicateBytes()).isZero();
+            }
             transfer.limit(0);
             assertThat(Await.result(transfer.completion(), SOON).members())
                     .extracting(MemberResult::outcome)
                     .containsExactly(MemberResult.Outcome.VERIFIED, MemberResult.Outcome.VERIFIED);
             for (TopicNode recipient : List.of(relay, leaf)) {
-                assertThat(recipient.client().transfers().list())
-                        .singleElement()
-                        .satisfies(report -> {
-                            assertThat(report.bytesReceived()).isEqualTo(FILE_BYTES);
-                            assertThat(report.duplicateBytes()).isZero();
-                        });
+                TransferReport report = transferOf(recipient);
+                assertThat(report.bytesReceived() - report.duplicateBytes()).isEqualTo(FILE_BYTES);
             }
         }
+    }
+
+    private static TransferReport transferOf(TopicNode node) {
+        List<TransferReport> reports = node.client().transfers().list();
+        assertThat(reports).hasSize(1);
+        return reports.getFirst();
     }
 
     /** The nodes form a chain, and the cluster soon notices that a downed node is gone. */
