@@ -2,6 +2,7 @@ package dev.banyan.dist.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.base.platform.SparseOutputStream;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.AtomicRenamer;
 import java.io.File;
@@ -63,11 +64,8 @@ class DurableWritesTest {
                         "AtomicFile",
                         // Temporary files of the cache.
                         "ContentCache",
-                        "UnsizedDownload",
                         // Temporary files of a push.
-                        "ArchiveFiles",
                         "VerifiedImage",
-                        "BlobUpload",
                         "ManifestPush",
                         // Appends to the operator's configuration, synchronously.
                         "RootAccess",
@@ -76,6 +74,9 @@ class DurableWritesTest {
                         "ClassArchiveWarmup",
                         "PackageFiles",
                         "PlatformJars");
+        assertThat(users(SparseOutputStream.class, "appendingTo"))
+                .as("only temporary files")
+                .containsOnly("UnsizedDownload", "ArchiveFiles", "BlobUpload", "ContentTarget");
     }
 
     @Test

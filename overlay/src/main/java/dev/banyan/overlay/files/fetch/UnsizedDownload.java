@@ -2,6 +2,7 @@ package dev.banyan.overlay.files.fetch;
 
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.SparseOutputStream;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.files.fetch.cache.ContentCache;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.time.Duration;
@@ -78,7 +78,7 @@ final class UnsizedDownload {
         responseBody = response.body();
         Optional<String> digest = content.request().digest();
         try (DigestInputStream body = new DigestInputStream(response.body().orElseThrow(), Sha256.create());
-                OutputStream out = Files.newOutputStream(file)) {
+                OutputStream out = SparseOutputStream.appendingTo(file)) {
             Representation found = response.content().representation();
             if (!found.isSameAs(content.representation())
                     || found.cacheKey().or(found::unsizedCacheKey).isEmpty()) {

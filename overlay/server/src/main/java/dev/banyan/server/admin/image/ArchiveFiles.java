@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.base.platform.SparseOutputStream;
 import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.server.admin.upload.GzipMembers;
 import dev.banyan.server.admin.upload.UploadLimits;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -189,7 +189,7 @@ final class ArchiveFiles {
     Stored store(InputStream content) throws IOException {
         Path path = Scratch.createFile(directory, "blob", "");
         MessageDigest digest = Sha256.create();
-        try (OutputStream out = new DigestOutputStream(Files.newOutputStream(path), digest)) {
+        try (OutputStream out = new DigestOutputStream(SparseOutputStream.appendingTo(path), digest)) {
             long bytes = 0;
             for (int count; (count = content.readNBytes(buffer, 0, buffer.length)) > 0; bytes += count) {
                 diskClaim.beforeWrite(count);

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.Permissions;
-import dev.banyan.overlay.engine.bulk.disk.SparseFile;
+import dev.banyan.overlay.base.platform.SparseOutputStream;
 import dev.banyan.server.mirror.oci.ManifestTypes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ record VerifiedImage(ArchiveFiles.Stored manifest, Set<ArchiveFiles.Stored> blob
         try {
             FileLinks.createHard(to, from);
         } catch (IOException | UnsupportedOperationException e) {
-            SparseFile.copy(from, to);
+            SparseOutputStream.copy(from, to);
         }
     }
 

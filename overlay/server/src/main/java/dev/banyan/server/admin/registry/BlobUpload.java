@@ -1,15 +1,14 @@
 package dev.banyan.server.admin.registry;
 
 import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.SparseOutputStream;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.server.admin.registry.RegistryException.Code;
 import dev.banyan.server.admin.upload.UploadLimits;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -69,7 +68,7 @@ final class BlobUpload {
     void append(OptionalLong offset, RequestBody body, UploadLimits limits, DiskBudget budget) throws IOException {
         startWriting(offset);
         try (SpaceClaim spaceClaim = budget.claim(file, "the upload");
-                OutputStream out = Files.newOutputStream(file, StandardOpenOption.APPEND)) {
+                OutputStream out = SparseOutputStream.appendingTo(file)) {
             requireWithinSizeLimit(limits, body.length().orElse(0));
             spaceClaim.resize(body.length().orElse(0));
             for (Optional<byte[]> part = body.next(); part.isPresent(); part = body.next()) {

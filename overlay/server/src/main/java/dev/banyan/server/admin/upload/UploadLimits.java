@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The limits of temporary uploads.
  *
- * @param bytesMax the maximum size of one upload
+ * @param bytesMax the maximum size of one upload, without the chunks that are holes
  */
 public record UploadLimits(long bytesMax) {
     /** The name of the setting that configures {@link #bytesMax}. */

@@ -101,11 +101,11 @@ public final class UploadStore implements AutoCloseable {
         if (isClosed) {
             throw UploadException.unknown();
         }
-        long bytes = description.index().bytes();
+        long bytes = description.index().bytesOf(description.index().dataChunks());
         if (bytes > limits.bytesMax()) {
             throw new UploadException(
                     UploadException.Reason.TOO_LARGE,
-                    description.label() + " has " + bytes + " bytes, and the node accepts uploads of up to "
+                    description.label() + " has " + bytes + " bytes of data, and the node accepts uploads of up to "
                             + limits.bytesMax() + " (" + UploadLimits.SETTING + ")");
         }
         removeExpired();

@@ -2,10 +2,10 @@ package dev.banyan.server.cli.client;
 
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.base.platform.SparseOutputStream;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.SourceFile;
-import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import dev.banyan.overlay.files.release.scan.AttributeCheck;
 import dev.banyan.overlay.files.release.scan.SentDirectory;
 import dev.banyan.overlay.files.release.scan.SentFile;
@@ -102,7 +102,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
     static UploadSource spooled(String name, InputStream in, OptionalInt mode) throws IOException {
         FileChannel file = temporaryFile();
         try {
-            SparseFile.copy(in, file);
+            new SparseOutputStream(file).append(in);
             SourceFile content = SourceFile.ofUnlinked(Path.of(name), file, file.size());
             mode.ifPresent(content::overrideMode);
             return new UploadSource(content, 0, false, List.of());

@@ -3,6 +3,7 @@ package dev.banyan.server.cli.download;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.base.platform.SparseOutputStream;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Threads;
 import dev.banyan.server.cli.transfer.FileNames;
@@ -10,9 +11,11 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.Optional;
@@ -83,8 +86,8 @@ final class ContentTarget implements AutoCloseable {
                     || (Files.exists(absolute)
                             && Permissions.arePosix(absolute)
                             && !Permissions.isReadableByAll(absolute));
-            FileOutputStream out =
-                    new FileOutputStream((isRestricted ? Permissions.createPrivateFile(tempFile) : tempFile).toFile());
+            OutputStream out =
+                    SparseOutputStream.appendingTo(isRestricted ? Permissions.createPrivateFile(tempFile) : tempFile);
             // A signal can end the process without a call to close().
             tempFile.toFile().deleteOnExit();
             return new ContentTarget(absolute, tempFile, out, expectedDigest);
@@ -147,7 +150,7 @@ final class ContentTarget implements AutoCloseable {
             if (version.isPresent() && !Permissions.of(tempFile).equals(permissions)) {
                 Permissions.set(tempFile, permissions);
             }
-            out = new FileOutputStream(tempFile.toFile(), true);
+            out = SparseOutputStream.appendingTo(tempFile);
             bytes = Files.size(tempFile);
             version.ifPresent(this::keepIfInterrupted);
             return version;
@@ -211,8 +214,10 @@ final class ContentTarget implements AutoCloseable {
     synchronized void restart() {
         resumableVersion = null;
         try {
-            if (tempFile != null && out instanceof FileOutputStream file) {
-                file.getChannel().truncate(0);
+            if (tempFile != null) {
+                out.close();
+                out = new SparseOutputStream(
+                        FileChannel.open(tempFile, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING));
             }
         } catch (IOException e) {
             throw new CommandFailedException("cannot write " + tempFile + ": " + e.getMessage(), e);

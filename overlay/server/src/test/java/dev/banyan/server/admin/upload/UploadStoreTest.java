@@ -282,8 +282,16 @@ class UploadStoreTest {
 
     @Test
     void anOversizedUploadIsRefusedBeforeItsFirstByte() throws IOException {
-        assertRefused(Reason.TOO_LARGE, UploadLimits.SETTING, () -> begin(CI, "app", new byte[LIMIT + 1]));
+        assertRefused(Reason.TOO_LARGE, UploadLimits.SETTING, () -> begin(CI, "app", random(1, LIMIT + 1)));
         assertThat(filesHeld()).isZero();
+    }
+
+    @Test
+    void holesDoNotCountTowardTheSizeLimit() throws IOException {
+        byte[] sparse = new byte[2 * LIMIT];
+        sparse[LIMIT] = 1;
+
+        assertThat(begin(CI, "app", sparse).missingChunks().cardinality()).isOne();
     }
 
     @Test

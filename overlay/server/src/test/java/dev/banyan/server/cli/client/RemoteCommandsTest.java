@@ -283,7 +283,8 @@ class RemoteCommandsTest {
                 .fails("cannot push " + home.resolve("shop.tar") + ": it is");
         remote("deploy", Files.createDirectory(home.resolve("shop-empty"))).fails("it is empty");
         remote("deploy", linked, "--shared", "data/uploads").fails("data is a link or a file");
-        remote("send", Files.write(home.resolve("shop.iso"), new byte[3 << 20])).fails("banyan.remote.upload-limit");
+        remote("send", Files.write(home.resolve("shop.iso"), random(6, 3 << 20)))
+                .fails("banyan.remote.upload-limit");
     }
 
     @Test

@@ -1,16 +1,11 @@
 package dev.banyan.overlay.engine.bulk.disk;
 
-import dev.banyan.overlay.base.platform.PrivateFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -24,8 +19,6 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SparseFile implements IncomingContent {
     /** Holes are aligned to this size, the block size of most file systems. */
     public static final int BLOCK_BYTES = 4096;
-
-    private static final int COPY_BYTES = 256 << 10;
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocate(BLOCK_BYTES);
 
@@ -59,26 +52,6 @@ public final class SparseFile implements IncomingContent {
         this.finalSizeBytes = finalSizeBytes;
         this.initialSizeBytes = channel.size();
         this.writtenEnd = new AtomicLong(initialSizeBytes);
-    }
-
-    /** Copies a regular file, but not its attributes, to a new private file. Follows no link. */
-    public static void copy(Path from, Path to) throws IOException {
-        try (InputStream in = Files.newInputStream(from, LinkOption.NOFOLLOW_LINKS);
-                FileChannel out = PrivateFile.open(to, FileOpener.SYSTEM)) {
-            copy(in, out);
-        }
-    }
-
-    /** Copies the rest of a stream to an empty file. */
-    public static void copy(InputStream from, FileChannel to) throws IOException {
-        SparseFile file = new SparseFile(to, 0);
-        byte[] buffer = new byte[COPY_BYTES];
-        long bytes = 0;
-        for (int count; (count = from.readNBytes(buffer, 0, buffer.length)) > 0; bytes += count) {
-            file.write(bytes, Unpooled.wrappedBuffer(buffer, 0, count));
-        }
-        file.setFinalLength(bytes);
-        file.extendToFullLength();
     }
 
     /** Whether blocks of zeros make up at least a sixteenth of the bytes. Reads one byte per block of other content. */

@@ -5,10 +5,10 @@ import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.base.platform.SparseOutputStream;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
-import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
@@ -391,7 +391,7 @@ public final class ContentCache {
         } catch (IOException e) {
             try (SpaceClaim room = budget.claim(to, "a layer")) {
                 room.resize(Files.size(file));
-                SparseFile.copy(file, to);
+                SparseOutputStream.copy(file, to);
             }
         }
     }

@@ -2,10 +2,10 @@ package dev.banyan.overlay.files.release.receive;
 
 import dev.banyan.overlay.base.platform.FileLinks;
 import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.base.platform.SparseOutputStream;
 import dev.banyan.overlay.base.storage.Clones;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
-import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
@@ -219,7 +219,7 @@ record FileAdoption(
     private static Optional<LocalFile> copy(LocalFile source, Path staging) {
         Path copy = staging.resolve("copy-" + source.position());
         try {
-            SparseFile.copy(source.file(), copy);
+            SparseOutputStream.copy(source.file(), copy);
             return Optional.of(source.withFile(copy, false))
                     .filter(_ -> hasLength(copy, source.entry().sizeBytes()));
         } catch (IOException e) {
