@@ -59,6 +59,9 @@ final class IncomingDirectory implements DirectoryCopy {
     /** A local file is not reused (see {@link FileAdoption}) if more than this many chunks of its new version have already arrived. */
     private static final int ARRIVED_CHUNKS_MAX = 4;
 
+    /** An update is small if less than this fraction of its chunks is missing when the manifest is complete. */
+    private static final int SMALL_UPDATE_DIVISOR = 16;
+
     private static final String ADOPTION_STAGING_DIRECTORY = "adopted";
 
     private final TransferHeader header;
@@ -181,13 +184,25 @@ final class IncomingDirectory implements DirectoryCopy {
         if (isManifestComplete) {
             lock.writeLock().lock();
             try {
-                unpackIfManifestVerified();
+                if (!isSmallUpdateOfManyFiles()) {
+                    unpackIfManifestVerified();
+                }
             } finally {
                 lock.writeLock().unlock();
                 manifestKnown.complete(null);
             }
         }
         contentHasher.add(position, bytes);
+    }
+
+    /**
+     * Whether the contents stay in the stream file until the commit. They are then verified and hashed in one sequential
+     * read, instead of opening every file again.
+     */
+    private boolean isSmallUpdateOfManyFiles() {
+        int missingChunks = header.chunkCount() - chunksInStreamFile.cardinality();
+        return directoryHeader.manifestBytes() > header.chunkBytes()
+                && missingChunks < header.chunkCount() / SMALL_UPDATE_DIVISOR;
     }
 
     /** Deletes hard links to image blobs, so that a resumed transfer cannot write to a blob. Adoption relinks them. */
@@ -493,19 +508,26 @@ final class IncomingDirectory implements DirectoryCopy {
 
     @Override
     public void extendToFullLength() throws IOException {
-        if (index == null) {
+        if (index == null && !(hasWholeManifest() && manifestMatchesDigest())) {
             throw new IOException("the manifest does not match the announced digest");
         }
     }
 
     @Override
     public void commit(CommitCallback callback) throws IOException {
-        ManifestIndex known = index;
-        if (known == null) {
-            throw new IllegalStateException(header.id() + " is not complete");
-        }
         // Finish hashing before the files get their final modes, which may forbid this node to read them.
         String contentId = contentHasher.finish();
+        lock.writeLock().lock();
+        try {
+            requireNotRemoved();
+            unpackIfManifestVerified();
+        } finally {
+            lock.writeLock().unlock();
+        }
+        ManifestIndex known = index;
+        if (known == null) {
+            throw new IOException("the manifest does not match the announced digest");
+        }
         finishing = true;
         overhead.close();
         boolean withOwners = directoryHeader.withOwners() && ownersAllowed;
@@ -523,13 +545,17 @@ final class IncomingDirectory implements DirectoryCopy {
         }
         lock.writeLock().lock();
         try {
-            if (removed) {
-                throw new IOException(header.id() + " was aborted");
-            }
+            requireNotRemoved();
             callback.beforeCommit(root);
             committedStream = committer.commit(holder, known, withOwners, contentId);
         } finally {
             lock.writeLock().unlock();
+        }
+    }
+
+    private void requireNotRemoved() throws IOException {
+        if (removed) {
+            throw new IOException(header.id() + " was aborted");
         }
     }
 

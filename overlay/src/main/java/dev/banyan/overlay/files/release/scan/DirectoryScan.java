@@ -254,12 +254,16 @@ public final class DirectoryScan {
 
     /**
      * Checks that no entry of the manifest has changed since it was scanned. The modification time of a directory with
-     * excluded entries is ignored, because creating or removing an excluded entry updates that time.
+     * excluded entries is ignored, because creating or removing an excluded entry updates that time. Files with content
+     * are skipped, because each is checked when it is read.
      */
     private void requireUnchanged(FileChannel file) throws IOException {
         ManifestReader reader = ManifestReader.of(file);
         while (reader.hasNext()) {
             ManifestEntry entry = reader.next();
+            if (entry.sizeBytes() > 0) {
+                continue;
+            }
             FileStatus now = FileStatus.of(root.resolve(RawNames.toPath(entry.path())));
             boolean same = (now.modified().equals(entry.modified()) || partlyExcluded.contains(entry.path()))
                     && (entry.kind() != ManifestEntry.Kind.FILE || now.sizeBytes() == entry.sizeBytes());

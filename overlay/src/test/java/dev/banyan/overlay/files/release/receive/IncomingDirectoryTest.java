@@ -190,6 +190,43 @@ class IncomingDirectoryTest {
     }
 
     @Test
+    void aSmallUpdateOfManyFilesIsHashedWithoutOpeningThemAgain() throws IOException {
+        AtomicLong reads = new AtomicLong();
+        FileOpener counting = (path, options, attributes) -> {
+            if (String.valueOf(path.getFileName()).endsWith("x")
+                    && !options.contains(StandardOpenOption.WRITE)) {
+                reads.incrementAndGet();
+            }
+            return FileOpener.SYSTEM.open(path, options, attributes);
+        };
+        Path many = Files.createDirectory(temp.resolve("many"));
+        for (int file = 0; file < SMALL_FILES; file++) {
+            Files.writeString(many.resolve(file + "-" + "x".repeat(40)), "%3000d".formatted(file));
+        }
+        Passage passage = Passage.of(many);
+        IncomingFile store = passage.open(in, counting);
+        int changed = passage.header.chunkCount() / 2;
+
+        for (int index = passage.header.chunkCount() - 1; index >= 0; index--) {
+            if (index != changed) {
+                passage.bring(index, store);
+            }
+        }
+        passage.bring(changed, store);
+        ByteBuf relayed = Unpooled.buffer();
+        store.read(passage.header.chunkOffset(changed), Passage.CHUNK_BYTES, relayed);
+        assertThat(relayed).isEqualTo(passage.chunk(changed));
+        assertThat(reads).hasValue(0);
+        store.finish(passage.header.metadata(), CommitListener.NONE);
+        store.close();
+
+        assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(many));
+        StoredVersion version =
+                new Versions(in.resolve("app"), FileOpener.SYSTEM).current().orElseThrow();
+        assertThat(version.metadata().content()).isEqualTo(ContentId.of(version, FileOpener.SYSTEM));
+    }
+
+    @Test
     void aLargeFileArrivesInRunsOfChunksThatAreNotAlignedWithIt() throws IOException {
         byte[] large = new byte[(int) DirectFile.CACHED_BYTES + 3_000_001];
         new Random(1).nextBytes(large);
