@@ -1,6 +1,7 @@
 package dev.banyan.overlay.engine.bulk;
 
 import dev.banyan.overlay.base.platform.NativeLibraries;
+import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
@@ -59,12 +60,14 @@ final class ChunkCompression {
             return Optional.empty();
         }
         int plainBytes = frame.readableBytes() - BulkCodec.INDEX_BYTES;
+        // The fast level would leave 200 bytes of every 128 KiB of a hole, which adds up over a large file.
+        boolean isFast = onlyHoles && !SparseFile.isHole(TransferFile.content(frame));
         ByteBuf scratch = allocator.directBuffer(ZstdLibrary.maxCompressedBytes(plainBytes));
         try {
             int bytes = withContiguousDirectBuffer(
                     TransferFile.content(frame),
                     allocator,
-                    plain -> ZstdLibrary.compress(plain, scratch.nioBuffer(0, scratch.capacity()), onlyHoles));
+                    plain -> ZstdLibrary.compress(plain, scratch.nioBuffer(0, scratch.capacity()), isFast));
             if (HEADER_BYTES + bytes >= frame.readableBytes() - plainBytes / MIN_SAVING_DIVISOR) {
                 return Optional.empty();
             }

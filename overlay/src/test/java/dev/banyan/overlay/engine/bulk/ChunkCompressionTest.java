@@ -44,6 +44,17 @@ class ChunkCompressionTest {
     }
 
     @Test
+    void aHoleOfTwoMebibytesTakesAboutAHundredBytesOnAFastLink() {
+        ByteBuf hole = Unpooled.buffer().writeInt(7).writeZero(2 << 20);
+
+        ByteBuf frame = ChunkCompression.compress(hole, true, allocator).orElseThrow();
+
+        assertThat(frame.readableBytes()).isLessThan(128);
+        assertThat(decompress(frame)).contains(hole);
+        frame.release();
+    }
+
+    @Test
     void contentOfAnotherLengthThanDeclaredIsRejected() {
         for (int declared : new int[] {1, BYTES - 1, BYTES + 1}) {
             assertThat(decompress(compressed.setInt(BulkCodec.INDEX_BYTES, declared)))

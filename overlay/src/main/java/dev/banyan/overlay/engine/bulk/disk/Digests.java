@@ -42,10 +42,7 @@ public final class Digests {
 
     /** Returns the SHA-256 of the readable bytes, without changing the buffer's reader or writer index. */
     public static byte[] ofChunk(ByteBuf bytes) {
-        int length = bytes.readableBytes();
-        boolean isHole =
-                length > 0 && bytes.getByte(bytes.readerIndex()) == 0 && SparseFile.countHoleBytes(bytes) == length;
-        return isHole ? ofZeros(length) : compute(bytes);
+        return SparseFile.isHole(bytes) ? ofZeros(bytes.readableBytes()) : compute(bytes);
     }
 
     /** Returns the SHA-256 of {@code length} zeros. */

@@ -59,7 +59,14 @@ public final class SparseFile implements IncomingContent {
         return 16L * countHoleBytes(bytes) >= bytes.readableBytes();
     }
 
-    static int countHoleBytes(ByteBuf bytes) {
+    /** Whether there are bytes, and all are zeros. */
+    public static boolean isHole(ByteBuf bytes) {
+        return bytes.isReadable()
+                && bytes.getByte(bytes.readerIndex()) == 0
+                && countHoleBytes(bytes) == bytes.readableBytes();
+    }
+
+    private static int countHoleBytes(ByteBuf bytes) {
         int count = 0;
         for (ByteBuffer part : bytes.nioBuffers()) {
             for (int at = part.position(); at < part.limit(); at += BLOCK_BYTES) {
