@@ -111,8 +111,12 @@ public final class DeployedVersions {
                     return;
                 }
             } else {
+                Optional<List<Content>> pinnedBefore = state().map(DeploymentFile::pinned);
                 layout.createVersionsDirectory();
                 JsonFile.write(layout.deploymentFile(), state, opener);
+                if (pinnedBefore.equals(Optional.of(state.pinned()))) {
+                    return;
+                }
             }
         }
         pruning.schedule(versions);
@@ -155,9 +159,12 @@ public final class DeployedVersions {
         VersionId id = idOf(content);
         versions.requireNameUsable();
 
-        versions.computeMissingContentIds(id.manifest());
         Optional<String> unsavedModification = verify ? verify(id) : Optional.empty();
         Optional<StoredVersion> best = versions.bestCopy(id);
+        if (best.filter(copy -> copy.modification().isEmpty()).isEmpty()
+                && versions.computeMissingContentIds(id.manifest())) {
+            return inspect(content, verify, hasHook);
+        }
         Optional<StoredVersion> current = versions.current();
         for (String shared : content.shared()) {
             new SharedStorage(path(), opener).requireShareable(shared, current);

@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -173,12 +174,15 @@ public final class Versions {
         return LOGGED_UNREADABLE.add(version);
     }
 
-    /** The directories of the versions that {@link #all} omits because their metadata is damaged. */
-    private List<Path> damaged() throws IOException {
+    /** The directories of the versions that {@code all} omits because their metadata is damaged. */
+    private List<Path> damaged(List<StoredVersion> all) throws IOException {
+        Set<Path> readable = all.stream().map(StoredVersion::directory).collect(Collectors.toSet());
         List<Path> damaged = new ArrayList<>();
         for (Path path : layout.entries(NUMBER)) {
             try {
-                read(path);
+                if (!readable.contains(path)) {
+                    read(path);
+                }
             } catch (IOException e) {
                 if (JsonFile.isDamage(e)) {
                     damaged.add(path);
@@ -265,17 +269,20 @@ public final class Versions {
         }
     }
 
-    /** Computes the missing content IDs of the versions with this manifest. Reads all their files; a modified version stays without an ID. */
-    public void computeMissingContentIds(String manifest) throws IOException {
+    /** Computes the missing content IDs of the versions with this manifest. Reads all their files; a modified version stays without an ID. Returns whether any has got one. */
+    public boolean computeMissingContentIds(String manifest) throws IOException {
+        boolean hasComputed = false;
         for (StoredVersion version : all()) {
             if (version.metadata().id().equals(new VersionId(manifest, ""))) {
                 try {
                     setContentId(version.number(), ContentId.of(version, opener));
+                    hasComputed = true;
                 } catch (StoreException e) {
                     LOG.info("cannot compute the content ID of {}: {}", version.directory(), e.getMessage());
                 }
             }
         }
+        return hasComputed;
     }
 
     private void setContentId(int number, String content) throws IOException {
@@ -342,7 +349,7 @@ public final class Versions {
             }
         }
         Optional<Path> linked = StoredName.linkedVersion(target);
-        if (replaced.isEmpty() && linked.isPresent() && damaged().contains(linked.get())) {
+        if (replaced.isEmpty() && linked.isPresent() && damaged(List.of()).contains(linked.get())) {
             Files.setLastModifiedTime(linked.get().resolve(METADATA_FILE), FileTime.from(Instant.now()));
         }
         // The temporary link is named by version, because nodes that share the receive directory may activate versions
@@ -401,7 +408,7 @@ public final class Versions {
                             "pruning version {} of {}", version.asVersion().id().shortText(), target);
                     markForDeletion(version.directory());
                 }
-                markDamagedForDeletion(now.minus(VersionHistory.PRUNING_GRACE));
+                markDamagedForDeletion(all, now.minus(VersionHistory.PRUNING_GRACE));
             }
         }
         deleteMarked(discardedNames);
@@ -441,8 +448,8 @@ public final class Versions {
                 && StoredName.linkedVersion(target).filter(Files::exists).isPresent();
     }
 
-    private void markDamagedForDeletion(Instant usedBefore) throws IOException {
-        for (Path version : damaged()) {
+    private void markDamagedForDeletion(List<StoredVersion> all, Instant usedBefore) throws IOException {
+        for (Path version : damaged(all)) {
             if (Files.getLastModifiedTime(version.resolve(METADATA_FILE))
                     .toInstant()
                     .isBefore(usedBefore)) {
@@ -514,7 +521,9 @@ public final class Versions {
 
     /** Chooses among the stored copies of a version, preferring one that is not known to be modified, then the current, then the newest. */
     public Optional<StoredVersion> bestCopy(VersionId id) throws IOException {
-        return bestOf(all(), id);
+        // Most requests are for the current version, which needs no search among all others.
+        Optional<StoredVersion> current = bestOf(current().stream().toList(), id);
+        return current.isPresent() && current.get().modification().isEmpty() ? current : bestOf(all(), id);
     }
 
     private Optional<StoredVersion> bestOf(List<StoredVersion> all, VersionId id) throws IOException {
@@ -538,7 +547,7 @@ public final class Versions {
             for (StoredVersion version : all()) {
                 markForDeletion(version.directory());
             }
-            markDamagedForDeletion(Instant.MAX);
+            markDamagedForDeletion(List.of(), Instant.MAX);
         }
         prune(Instant.EPOCH, Pins.NONE, discardedNames);
     }
