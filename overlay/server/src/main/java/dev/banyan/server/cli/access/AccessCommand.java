@@ -277,7 +277,7 @@ public final class AccessCommand {
             },
             footer = {"banyan access ca > ca.crt"})
     void ca() {
-        console.print(SecretFiles.Content.of(
+        console.printExact(SecretFiles.Content.of(
                         Path.of(""), certificates(remoteSettings()).authorities())
                 .text()
                 .strip());

@@ -40,6 +40,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -285,6 +287,18 @@ class RemoteCommandsTest {
         remote("deploy", linked, "--shared", "data/uploads").fails("data is a link or a file");
         remote("send", Files.write(home.resolve("shop.iso"), random(6, 3 << 20)))
                 .fails("banyan.remote.upload-limit");
+    }
+
+    @Test
+    void theCertificateOfTheRemotePortIsPrintedAsAPemFile() throws CertificateException {
+        String printed = cluster.at("deployer", "access", "ca", "--set", "banyan.remote.port=" + port)
+                .succeeds()
+                .out();
+
+        assertThat(printed.lines()).startsWith("-----BEGIN CERTIFICATE-----").endsWith("-----END CERTIFICATE-----");
+        assertThat(CertificateFactory.getInstance("X.509")
+                        .generateCertificates(new ByteArrayInputStream(printed.getBytes(StandardCharsets.US_ASCII))))
+                .isNotEmpty();
     }
 
     @Test
