@@ -46,8 +46,16 @@ import java.util.stream.Stream;
 final class ClassArchiveWarmup {
     private static final long TIMEOUT_SECONDS = 30;
     private static final String LOOPBACK = "127.0.0.1";
-    private static final List<String> COMMANDS =
-            List.of("status", "member list", "tree", "transfer list", "limits", "journal");
+    private static final List<String> COMMANDS = List.of(
+            "status",
+            "member list",
+            "tree",
+            "transfer list",
+            "limits",
+            "journal",
+            "deployment list",
+            "publish news hello",
+            "doctor");
     private static final int FILE_BYTES = 3 << 20;
 
     /** Large enough to be striped over several trees, and to be written with direct I/O. */
@@ -114,6 +122,7 @@ final class ClassArchiveWarmup {
             await(issuer.group().send(directory).completion());
             runCommand(coreConfig, "send", file.toString(), "--timeout", TIMEOUT_SECONDS + "s");
             warmUpDownload(edgeConfig, home.resolve("fetched"));
+            Main.run(Console.silent(), "help");
             runCommand(edgeConfig, "leave");
             await(edgeExitCode);
         }

@@ -55,8 +55,10 @@ import dev.banyan.server.cli.transfer.SendCommand;
 import dev.banyan.server.cli.transfer.TransferCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -171,8 +173,8 @@ public final class Main implements Runnable {
     public static int run(Console console, String... args) {
         Main main = new Main();
         CommandLine commandLine = groupOfNamedCommand(args)
-                .map(group -> commandLine(console, main, List.of(group)))
-                .orElseGet(() -> commandLine(console, main));
+                .map(group -> commandLine(console, main, List.of(group), _ -> true))
+                .orElseGet(() -> commandLine(console, main, groups(), name -> needsOptionsOf(name, args)));
         return main.run(console, commandLine, args);
     }
 
@@ -222,15 +224,24 @@ public final class Main implements Runnable {
         return Optional.empty();
     }
 
-    /** Returns the command line with all commands, which write to {@code console}. */
-    public static CommandLine commandLine(Console console, Main main) {
-        return commandLine(console, main, groups());
+    /** Whether the arguments need more of a command than its summary. The help does so only for the command that it names. */
+    private static boolean needsOptionsOf(String name, String... args) {
+        return (args.length > 0 && !List.of("help", "--help", "-h").contains(args[0]))
+                || List.of(args).contains(name);
     }
 
-    private static CommandLine commandLine(Console console, Main main, List<CommandGroup> groups) {
+    /** Returns the command line with all commands, which write to {@code console}. */
+    public static CommandLine commandLine(Console console, Main main) {
+        return commandLine(console, main, groups(), _ -> true);
+    }
+
+    private static CommandLine commandLine(
+            Console console, Main main, List<CommandGroup> groups, Predicate<String> needsOptions) {
         CommandLine commandLine = new CommandLine(main, new CommandFactory(console));
         for (CommandGroup group : groups) {
-            group.commands().forEach(commandLine::addSubcommand);
+            group.commands()
+                    .forEach((name, type) ->
+                            commandLine.addSubcommand(name, needsOptions.test(name) ? type : summaryOf(type)));
         }
         // After an unknown command, a later word could otherwise be parsed as the command, and its errors would hide
         // the real one.
@@ -247,6 +258,14 @@ public final class Main implements Runnable {
                     return new CommandLine.RunLast().execute(parsed);
                 });
         return Failures.install(commandLine, console, main::showsStackTraces);
+    }
+
+    /** Returns a command that has only the summary of a class; the class itself if a mixin supplies its summary. */
+    private static Object summaryOf(Class<?> type) {
+        Command command = Objects.requireNonNull(type.getAnnotation(Command.class));
+        CommandSpec summary = CommandSpec.create().name(command.name());
+        summary.usageMessage().description(command.description()).hidden(command.hidden());
+        return command.description().length == 0 ? type : summary;
     }
 
     private void applyLogging(ParseResult parsed) {

@@ -340,8 +340,7 @@ public final class Console {
     /** Erases the progress bar and writes a line. The bar reappears with its next update. A single write prevents interleaving. */
     private void writeLine(PrintStream stream, String line, boolean isTerminal) {
         String prefix = isTerminal && progressShown ? "\r" + " ".repeat(features.columns() - 1) + "\r" : "";
-        stream.print(prefix + line + System.lineSeparator());
-        stream.flush();
+        stream.writeBytes((prefix + line + System.lineSeparator()).getBytes(features.charset()));
     }
 
     public PrintWriter outWriter() {
