@@ -53,6 +53,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         stderr.setEncoder(encoder);
         stderr.start();
 
+        // Netty warns on a machine without a hardware address, and then uses random bytes, which serve as well.
+        loggers.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
         Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         root.addAppender(stderr);

@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -79,7 +80,11 @@ final class SubmittedTransfers {
             if (result != null) {
                 recordRateAndLogEnd(submission, result);
             } else {
-                LOG.warn("{}: {}", transfer.id(), String.valueOf(failure.getMessage()));
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                LOG.warn(
+                        "{}: {}",
+                        transfer.id(),
+                        Objects.requireNonNullElse(cause, failure).getMessage());
             }
         });
         synchronized (submissions) {
