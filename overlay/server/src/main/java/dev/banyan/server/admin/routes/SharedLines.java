@@ -24,8 +24,9 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes each large message once for all HTTP subscribers, within one memory budget. A subscriber writes one such message at a
- * time. While the budget is exhausted, further messages wait, and stalled subscribers are disconnected. Thread-safe.
+ * Encodes each large message once for all HTTP subscribers, within a memory budget. A subscriber writes one such message at a
+ * time. While the budget is exhausted, further messages wait, and stalled subscribers are disconnected. Messages of
+ * moderate size have a budget of their own, so that a few slow readers of huge ones do not delay them. Thread-safe.
  */
 final class SharedLines {
     /** A subscriber is stalled if it has been writing one message for this long, even if it still accepts bytes. */
@@ -36,12 +37,16 @@ final class SharedLines {
     /** A stalled subscriber also retains messages that are not encoded yet, so a message is charged for these. */
     private static final int QUEUED_MESSAGES = 2;
 
+    /** A message is of moderate size up to this fraction of the budget. */
+    private static final int MODERATE_DIVISOR = 64;
+
     private static final byte[] NO_VALUE = {};
 
     private record Key(String topic, PublisherId publisher, long number) {}
 
     private static final class Line {
         final Key key;
+        final Budget budget;
 
         /** Null once it is encoded. */
         Delivery.@Nullable Message<byte[]> message;
@@ -50,25 +55,36 @@ final class SharedLines {
         long chargedBytes;
         int subscriberCount;
 
-        Line(Key key, Delivery.Message<byte[]> message) {
+        Line(Key key, Budget budget, Delivery.Message<byte[]> message) {
             this.key = key;
+            this.budget = budget;
             this.message = message;
         }
     }
 
-    private final long budgetBytes;
+    private static final class Budget {
+        final long bytes;
+
+        /** The subscribers that have an encoded message to write. */
+        final Set<Subscriber> writers = new HashSet<>();
+
+        long chargedBytes;
+
+        Budget(long bytes) {
+            this.bytes = bytes;
+        }
+    }
+
+    private final Budget forHuge;
+    private final Budget forModerate;
     private final Executor executor;
     private final LongSupplier nanoClock;
     private final Map<Key, Line> lines = new HashMap<>();
 
-    /** The subscribers that have an encoded message to write. */
-    private final Set<Subscriber> writers = new HashSet<>();
-
-    private long chargedBytes;
-
-    /** @param budgetBytes exceeded by at most one message */
+    /** @param budgetBytes exceeded by at most one message; those of moderate size have a quarter as much in addition */
     SharedLines(long budgetBytes, Executor executor, LongSupplier nanoClock) {
-        this.budgetBytes = budgetBytes;
+        this.forHuge = new Budget(budgetBytes);
+        this.forModerate = new Budget(budgetBytes / 4);
         this.executor = executor;
         this.nanoClock = nanoClock;
     }
@@ -80,18 +96,19 @@ final class SharedLines {
     }
 
     /** Disconnects stalled subscribers, the longest stalled first, until the budget has room. Returns whether it has. */
-    private boolean makeRoom() {
+    private boolean makeRoom(Budget budget) {
         long nowNanos = nanoClock.getAsLong();
-        while (chargedBytes >= budgetBytes) {
-            Subscriber slowest = writers.stream()
+        while (budget.chargedBytes >= budget.bytes) {
+            Subscriber slowest = budget.writers.stream()
                     .max(Comparator.comparingLong(writer -> nowNanos - writer.admittedNanos))
                     .filter(writer -> nowNanos - writer.admittedNanos >= STALL_TIME.toNanos())
                     .orElse(null);
             if (slowest == null) {
                 return false;
             }
-            slowest.abort(new OverlayException("a subscriber reads too slowly, and the messages for HTTP"
-                    + " subscribers fill their " + budgetBytes + " bytes, an eighth of the heap"));
+            slowest.abort(new OverlayException("a subscriber of "
+                    + slowest.held.element().key.topic() + " reads too slowly, and the messages for HTTP"
+                    + " subscribers fill their " + budget.bytes + " bytes; raise the heap to allow more"));
         }
         return true;
     }
@@ -131,8 +148,12 @@ final class SharedLines {
                 if (closed) {
                     return new CompletableFuture<>();
                 }
+                Budget budget = PostedMessage.bytes(message.value().length, message.headers())
+                                <= forHuge.bytes / MODERATE_DIVISOR
+                        ? forModerate
+                        : forHuge;
                 Line line = lines.computeIfAbsent(
-                        new Key(topic, message.publisher(), message.number()), key -> new Line(key, message));
+                        new Key(topic, message.publisher(), message.number()), key -> new Line(key, budget, message));
                 line.subscriberCount++;
                 held.add(line);
                 return written.thenComposeAsync(_ -> admit(line), executor)
@@ -146,7 +167,7 @@ final class SharedLines {
                     return new CompletableFuture<>();
                 }
                 Delivery.Message<byte[]> message = line.message;
-                if (message != null && !makeRoom()) {
+                if (message != null && !makeRoom(line.budget)) {
                     return written.thenComposeAsync(
                             _ -> admit(line),
                             CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, executor));
@@ -155,11 +176,11 @@ final class SharedLines {
                     line.json = Responses.toSegmentedJson(TopicLine.of(message, null));
                     line.message = null;
                     line.chargedBytes = line.json.size() + (long) QUEUED_MESSAGES * message.value().length;
-                    chargedBytes += line.chargedBytes;
+                    line.budget.chargedBytes += line.chargedBytes;
                 }
                 written = new CompletableFuture<>();
                 admittedNanos = nanoClock.getAsLong();
-                writers.add(this);
+                line.budget.writers.add(this);
                 return CompletableFuture.completedFuture(line.json);
             }
         }
@@ -176,9 +197,10 @@ final class SharedLines {
                 Line line = held.poll();
                 if (line != null && --line.subscriberCount == 0) {
                     lines.remove(line.key);
-                    chargedBytes -= line.chargedBytes;
+                    line.budget.chargedBytes -= line.chargedBytes;
                 }
-                writers.remove(this);
+                forHuge.writers.remove(this);
+                forModerate.writers.remove(this);
                 written.complete(null);
             }
         }

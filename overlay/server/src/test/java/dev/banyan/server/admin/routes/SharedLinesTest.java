@@ -76,6 +76,17 @@ class SharedLinesTest {
     }
 
     @Test
+    void aModerateMessageDoesNotWaitForTheSlowReadersOfHugeOnes() {
+        assertThat(encode(first, 1)).isCompleted();
+        assertThat(encode(second, 2)).isCompleted();
+        assertThat(encode(third, 3)).isNotDone();
+        Delivery<byte[]> moderate =
+                new Delivery.Message<>(new byte[50], FakeBackend.PUBLISHER, 1, Instant.EPOCH, Headers.NONE);
+
+        assertThat(lines.new Subscriber(1).encode("other", moderate, null)).isCompleted();
+    }
+
+    @Test
     void aResponseThatNeverStartsReleasesItsMessages() {
         assertThat(encode(first, 1)).isCompleted();
         assertThat(encode(second, 2)).isCompleted();
