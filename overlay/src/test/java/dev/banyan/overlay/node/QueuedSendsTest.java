@@ -76,6 +76,7 @@ class QueuedSendsTest {
             Transfer piped = source.send("piped", new ByteArrayInputStream(content), SendOptions.defaults());
             await().until(() -> source.transfers().size() == 3);
             assertThat(status(source, cancelled).detail()).startsWith("queued").contains("max-transfers");
+            assertThat(status(source, cancelled).verifiedBytes()).isZero();
 
             cancelled.cancel("no longer needed");
             assertThat(cancelled.completion())

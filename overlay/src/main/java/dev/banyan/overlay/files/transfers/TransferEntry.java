@@ -139,7 +139,8 @@ record TransferEntry(
     }
 
     TransferStatus status() {
-        boolean whole = isSource || stage.localOutcome.equals(Optional.of(Outcome.COMPLETE));
+        boolean whole = (isSource && (stage.state != State.SENDING || stage.detail.isEmpty()))
+                || stage.localOutcome.equals(Optional.of(Outcome.COMPLETE));
         long sent = counter(TransferSnapshot::sentBytes);
         return new TransferStatus(
                 header.id().toString(),
