@@ -14,6 +14,7 @@ import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.LockedFile;
+import dev.banyan.overlay.engine.bulk.disk.SparseFile;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
@@ -338,7 +339,9 @@ public final class DeploySource implements Closeable {
                 header.fileName().substring(0, header.fileName().lastIndexOf('@')))) {
             chunks.andNot(copy.reuseStoredFiles(claim::resize));
         }
-        claim.resize(chunks.stream().mapToLong(header::chunkLength).sum());
+        claim.resize(Math.min(
+                chunks.stream().mapToLong(header::chunkLength).sum(),
+                header.fileBytes() - scanned.content().holeBytes()));
         write(header, copy, claim, chunks);
     }
 
@@ -346,8 +349,8 @@ public final class DeploySource implements Closeable {
         ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes());
         try {
             for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
-                claim.beforeWrite(header.chunkLength(index));
                 scanned.content().read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());
+                claim.beforeWrite(chunk.readableBytes() - SparseFile.countHoleBytes(chunk));
                 CompletableFuture<Void> hashed = addToFingerprint(header.chunkOffset(index), chunk);
                 try {
                     copy.write(header.chunkOffset(index), chunk);

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param pipedBytesMax the maximum length of piped input; empty for other content
  * @param sentMillis the source's timestamp, which orders the transfers of one name. Only a single file or piped content
  *     uses this field
+ * @param holeBytes empty if the content has no known holes, or if an older node has forwarded the header
  */
 record WireHeader(
         TransferId id,
@@ -37,7 +38,8 @@ record WireHeader(
         Optional<OriginFetch> origin,
         Optional<DirectoryFields> directory,
         Optional<Long> pipedBytesMax,
-        Optional<Long> sentMillis) {
+        Optional<Long> sentMillis,
+        Optional<Long> holeBytes) {
     /** Added to the manifest's format number to mark a {@link TransferKind.Supply}. */
     private static final int SUPPLY_FORMAT_OFFSET = 500;
 
@@ -101,7 +103,8 @@ record WireHeader(
                 chunkBytes,
                 stripes,
                 recipients.orElse(RecipientSet.ALL),
-                toKind());
+                toKind(),
+                holeBytes.orElse(0L));
     }
 
     private TransferKind toKind() {
@@ -168,11 +171,12 @@ record WireHeader(
                     Optional.ofNullable(origin),
                     Optional.ofNullable(directory),
                     Optional.ofNullable(pipedBytesMax),
-                    emptyIfZero(sentMillis));
+                    emptyIfZero(sentMillis),
+                    emptyIfZero(header.holeBytes()));
         }
 
-        private static Optional<Long> emptyIfZero(long millis) {
-            return millis == 0 ? Optional.empty() : Optional.of(millis);
+        private static Optional<Long> emptyIfZero(long value) {
+            return value == 0 ? Optional.empty() : Optional.of(value);
         }
     }
 }

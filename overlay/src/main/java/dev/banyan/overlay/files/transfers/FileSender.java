@@ -28,7 +28,6 @@ import dev.banyan.overlay.files.release.ReleaseSender;
 import dev.banyan.overlay.files.release.ReleaseStamps;
 import dev.banyan.overlay.files.release.SentRollback;
 import dev.banyan.overlay.files.release.core.RollbackPlan;
-import dev.banyan.overlay.files.release.manifest.DirectoryContent;
 import dev.banyan.overlay.files.release.scan.AttributeCheck;
 import dev.banyan.overlay.files.release.scan.EmptyContent;
 import dev.banyan.overlay.files.release.scan.SecretCheck;
@@ -58,7 +57,7 @@ import org.apache.pekko.util.ByteString;
 /** Opens the content that the application sends, builds its header and submits it to the group. Any thread. */
 public final class FileSender implements ReleaseSender {
     /**
-     * The largest chunk size for a directory that consists of small files or has been sent before. Larger chunks delay
+     * The largest chunk size for a directory that consists of small files. Larger chunks delay
      * the start, because sending waits for a page of chunk digests. With 20,000 files and 8 members, chunks of 1 MiB
      * took 8 % longer.
      */
@@ -573,11 +572,6 @@ public final class FileSender implements ReleaseSender {
                 && wiring.factory().isSendingUnrestricted();
     }
 
-    /** The size of the manifest, or the whole size if the content has no separate manifest, as with an upload. */
-    private static long manifestBytes(SourceContent source) {
-        return source instanceof DirectoryContent directory ? directory.manifestBytes() : source.sizeBytes();
-    }
-
     private int chunkBytesForFirstSend(long fileBytes, int stripes, RecipientSet recipients, SendOptions options) {
         return isFastLan(options)
                 ? settings.preferredChunkBytesOnLan(
@@ -616,12 +610,22 @@ public final class FileSender implements ReleaseSender {
                     : usesSmallFileMode
                             ? SmallFilePolicy.chunkBytes(source.sizeBytes())
                             : chunkBytesForFirstSend(source.sizeBytes(), stripes, recipients, options);
-            boolean isCapped = kind.isDirectory()
-                    && (wasSentBefore || source.sizeBytes() / LARGE_FILES_RATIO < manifestBytes(source));
+            boolean isCapped = kind.directoryHeader()
+                    .filter(directory -> source.sizeBytes() / LARGE_FILES_RATIO < directory.manifestBytes())
+                    .isPresent();
             int chunkBytes = TransferHeader.chunkBytesFor(
                     source.sizeBytes(), isCapped ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
             TransferHeader header = new TransferHeader(
-                    id, wiring.self(), fileName, source.sizeBytes(), metadata, chunkBytes, stripes, recipients, kind);
+                    id,
+                    wiring.self(),
+                    fileName,
+                    source.sizeBytes(),
+                    metadata,
+                    chunkBytes,
+                    stripes,
+                    recipients,
+                    kind,
+                    source.holeBytes());
             return options.rehearsal() ? new TransferKind.DryRun(kind.directoryHeader()).headerFor(header) : header;
         } catch (IllegalArgumentException e) {
             throw closeAndCreateError(source, "cannot send " + source.path() + ": " + e.getMessage(), e);

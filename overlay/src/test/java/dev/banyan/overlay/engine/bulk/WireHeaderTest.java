@@ -76,9 +76,19 @@ class WireHeaderTest {
         JsonNode written = new CBORMapper().readTree(CODEC.encode(announcement(header)));
 
         assertThat(written)
-                .as("released nodes skip the last field of the announcement")
-                .hasToString(json(name, fields).replaceFirst("]]$", ",null]]"));
+                .as("released nodes skip the last field of the header, and that of the announcement")
+                .hasToString(json(name, fields + ",null").replaceFirst("]]$", ",null]]"));
         assertThat(decode(name, fields)).isEqualTo(header);
+    }
+
+    @Test
+    void anEstimateOfTheHolesTravelsAndCannotExceedTheContent() throws IOException {
+        TransferHeader sparse = decode("app", "null,null,null,null,9,60");
+
+        assertThat(sparse.dataBytesMin()).isEqualTo(40);
+        assertThat(CODEC.decode(CODEC.encode(announcement(sparse)))).isEqualTo(announcement(sparse));
+        assertThat(decode("app", "null,null,null,null,9,101").dataBytesMin()).isZero();
+        assertThat(decode("app", "null,null,null,null,9,-1").dataBytesMin()).isEqualTo(100);
     }
 
     @Test

@@ -205,6 +205,13 @@ public final class Upload {
         }
 
         @Override
+        public long holeBytes() {
+            return Math.max(
+                    0,
+                    sizeBytes - description.index().bytesOf(description.index().dataChunks()));
+        }
+
+        @Override
         public FileMetadata metadata() {
             return description.metadata();
         }

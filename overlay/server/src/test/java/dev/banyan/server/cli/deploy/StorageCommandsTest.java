@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.server.cli.identity.TokenCluster.Run;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The member {@code web} may store 11 MiB. */
@@ -79,6 +82,20 @@ class StorageCommandsTest {
                 .containsPattern("version +shop");
         assertThat(cluster.run("store", "prune", "--dry-run").succeeds().out()).contains("would remove");
         assertThat(cluster.run("store", "prune", "--kind", "shared").err()).contains("choose among");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aSparseImageNeedsRoomOnlyForItsData() throws IOException {
+        Path build = build("sparse", noise(1, MIB));
+        try (RandomAccessFile image = new RandomAccessFile(build.resolve("big").toFile(), "rw")) {
+            image.setLength(130 * MIB);
+        }
+
+        cluster.deploy(build).succeeds();
+
+        assertThat(Files.mismatch(build.resolve("big"), cluster.received("web", "shop/big")))
+                .isEqualTo(-1);
     }
 
     @Test

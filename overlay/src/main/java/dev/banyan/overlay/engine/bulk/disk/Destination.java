@@ -70,7 +70,7 @@ public abstract class Destination {
      */
     public void requireSpace() throws StoreException {
         try {
-            budget.checkFits(directory, header.fileName(), header.bytesMin());
+            budget.checkFits(directory, header.fileName(), header.dataBytesMin());
         } catch (NoSpaceException e) {
             throw StoreException.of("prepare", directory, e);
         }

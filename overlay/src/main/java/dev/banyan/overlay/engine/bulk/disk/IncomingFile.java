@@ -93,6 +93,9 @@ public final class IncomingFile implements ChunkFile {
 
     private volatile long missingBytes;
 
+    /** As {@link TransferHeader#holeBytes}. The claim grows if the estimate turns out to be too large. */
+    private volatile long holeBytes;
+
     /** The stored file, of any name, that was passed to {@link #reuse}. */
     private volatile Optional<Path> reused = Optional.empty();
 
@@ -307,13 +310,14 @@ public final class IncomingFile implements ChunkFile {
             // a stored version of a directory, which transfers no content and must work on a full disk.
             if (header.bytesMin() > 0 && header.kind().sendsChunks()) {
                 file.missingBytes = header.bytesMin() - attempt.claimedBytes(header);
+                file.holeBytes = header.holeBytes();
                 if (existing.isPresent()) {
                     file.reserveAtOffset = 0;
                 } else if (directoryCopy != null && directoryCopy.mayReuseFiles()) {
                     file.reserveAtOffset =
                             TransferKind.Directory.of(header).directory().manifestBytes();
                 } else {
-                    diskClaim.resize(file.missingBytes);
+                    diskClaim.resize(Math.min(file.missingBytes, header.dataBytesMin()));
                 }
             }
             file.hasPrevious = destination.hasPrevious(target);
@@ -405,7 +409,7 @@ public final class IncomingFile implements ChunkFile {
     /** Reserves space for the bytes that remain to be written. Call once it is known which bytes are already stored. */
     public void reserveSpace(long bytes) throws StoreException {
         try {
-            diskClaim.resize(bytes);
+            diskClaim.resize(Math.min(bytes, sizeBytes - holeBytes));
             reserveAtOffset = Long.MAX_VALUE;
         } catch (NoSpaceException e) {
             throw StoreException.of("prepare", temporary, e);
@@ -457,13 +461,14 @@ public final class IncomingFile implements ChunkFile {
     /** Writes all readable bytes at {@code position} of the file, without changing the indices of {@code bytes}. */
     public void write(long position, ByteBuf bytes) throws StoreException {
         checkRange(position, bytes.readableBytes());
+        int dataBytes = bytes.readableBytes() - (holeBytes == 0 ? 0 : SparseFile.countHoleBytes(bytes));
         try {
             if (position >= reserveAtOffset) {
                 reserveSpace(missingBytes);
             } else if (reserveAtOffset < Long.MAX_VALUE) {
-                diskClaim.grow(bytes.readableBytes());
+                diskClaim.grow(dataBytes);
             }
-            diskClaim.beforeWrite(bytes.readableBytes());
+            diskClaim.beforeWrite(dataBytes);
             ChangeWatch currentWatch = changeWatch;
             if (currentWatch == null || sparseFile == null) {
                 content.write(position, bytes);

@@ -22,6 +22,11 @@ public interface SourceContent extends ChunkFile, Closeable {
     /** The size of the content when it was opened. */
     long sizeBytes();
 
+    /** An estimate of the bytes that are holes, from 0 to {@link #sizeBytes}. */
+    default long holeBytes() {
+        return 0;
+    }
+
     /** The mode and modification time of the content when it was opened. */
     FileMetadata metadata();
 

@@ -2,6 +2,7 @@ package dev.banyan.overlay.engine.bulk.disk;
 
 import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.storage.AllocatedSizes;
 import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import io.netty.buffer.ByteBuf;
@@ -16,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -175,6 +177,12 @@ public final class SourceFile implements SourceContent {
     @Override
     public Path path() {
         return path;
+    }
+
+    @Override
+    public long holeBytes() {
+        boolean hasPath = changeTimeAtOpen != null;
+        return hasPath ? AllocatedSizes.holeBytes(Map.of(path, sizeBytes)) : 0;
     }
 
     @Override

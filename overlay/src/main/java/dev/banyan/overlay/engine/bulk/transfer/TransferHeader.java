@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param chunkBytes size of a chunk; a power of two in 16 KiB..4 MiB
  * @param stripes number of stripes, which a plan may change; 1..{@value StripeSet#COUNT_MAX}
  * @param recipients the members that the source addresses
+ * @param holeBytes the source's estimate of the holes, for which recipients reserve no disk space; 0..{@code fileBytes}
  */
 public record TransferHeader(
         TransferId id,
@@ -33,7 +34,8 @@ public record TransferHeader(
         int chunkBytes,
         int stripes,
         RecipientSet recipients,
-        TransferKind kind) {
+        TransferKind kind,
+        long holeBytes) {
     /** The maximum size of <em>small</em> content, which has priority over larger content; see {@link #bandwidthWeight}. */
     public static final long SMALL_BYTES_MAX = 32 << 20;
 
@@ -85,7 +87,22 @@ public record TransferHeader(
         if (stripes < 1 || stripes > StripeSet.COUNT_MAX) {
             throw new IllegalArgumentException("stripes must be 1.." + StripeSet.COUNT_MAX + ", was " + stripes);
         }
+        holeBytes = Math.clamp(holeBytes, 0, fileBytes);
         kind.validate(fileName, fileBytes);
+    }
+
+    /** Creates the header of content without known holes. */
+    public TransferHeader(
+            TransferId id,
+            NodeId source,
+            String fileName,
+            long fileBytes,
+            FileMetadata metadata,
+            int chunkBytes,
+            int stripes,
+            RecipientSet recipients,
+            TransferKind kind) {
+        this(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, recipients, kind, 0);
     }
 
     /**
@@ -115,11 +132,13 @@ public record TransferHeader(
         if (kind.announcesLength() || bytes > fileBytes) {
             throw new IllegalArgumentException(id + " cannot end at " + bytes + " bytes; its header has " + fileBytes);
         }
-        return new TransferHeader(id, source, fileName, bytes, metadata, chunkBytes, stripes, recipients, kind);
+        return new TransferHeader(
+                id, source, fileName, bytes, metadata, chunkBytes, stripes, recipients, kind, holeBytes);
     }
 
     public TransferHeader withChunkBytes(int bytes) {
-        return new TransferHeader(id, source, fileName, fileBytes, metadata, bytes, stripes, recipients, kind);
+        return new TransferHeader(
+                id, source, fileName, fileBytes, metadata, bytes, stripes, recipients, kind, holeBytes);
     }
 
     /**
@@ -128,11 +147,13 @@ public record TransferHeader(
      */
     public TransferHeader withSourceForPlanning(NodeId member) {
         TransferId other = new TransferId(member.name(), member.incarnation(), id.number());
-        return new TransferHeader(other, member, fileName, fileBytes, metadata, chunkBytes, stripes, recipients, kind);
+        return new TransferHeader(
+                other, member, fileName, fileBytes, metadata, chunkBytes, stripes, recipients, kind, holeBytes);
     }
 
     public TransferHeader withRecipients(RecipientSet newRecipients) {
-        return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, newRecipients, kind);
+        return new TransferHeader(
+                id, source, fileName, fileBytes, metadata, chunkBytes, stripes, newRecipients, kind, holeBytes);
     }
 
     /** Returns the announced form, which omits a selection's member names; see {@link RecipientSet#announced}. */
@@ -141,12 +162,18 @@ public record TransferHeader(
     }
 
     public TransferHeader withNameAndKind(String name, TransferKind newKind) {
-        return new TransferHeader(id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, newKind);
+        return new TransferHeader(
+                id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, newKind, holeBytes);
     }
 
     /** The size that the content is known to have at least: 0 for piped input, otherwise {@link #fileBytes}. */
     public long bytesMin() {
         return kind.announcesLength() ? fileBytes : 0;
+    }
+
+    /** The disk space that a copy is expected to need at least, in bytes: {@link #bytesMin} without the holes. */
+    public long dataBytesMin() {
+        return Math.max(0, bytesMin() - holeBytes);
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.banyan.overlay.files.release.manifest;
 import dev.banyan.overlay.base.platform.FileStatus;
 import dev.banyan.overlay.base.platform.FileSystemSync;
 import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.base.storage.AllocatedSizes;
 import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.DirectFile;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
@@ -22,7 +23,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -127,6 +130,23 @@ public final class DirectoryContent implements SourceContent {
     @Override
     public long sizeBytes() {
         return manifestBytes + contentBytes;
+    }
+
+    @Override
+    public long holeBytes() {
+        Map<Path, Long> lengths = new HashMap<>();
+        try {
+            for (ManifestReader entries = index.newReader();
+                    contentBytes >= AllocatedSizes.SPARSE_BYTES_MIN && entries.hasNext(); ) {
+                ManifestEntry entry = entries.next();
+                if (entry.sizeBytes() >= AllocatedSizes.SPARSE_BYTES_MIN) {
+                    lengths.put(locator.get().apply(RawNames.toPath(entry.path())), entry.sizeBytes());
+                }
+            }
+        } catch (IOException e) {
+            return 0; // The first read reports the cause.
+        }
+        return AllocatedSizes.holeBytes(lengths);
     }
 
     @Override
