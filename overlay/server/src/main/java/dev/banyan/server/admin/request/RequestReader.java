@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.request;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonStreamContext;
@@ -29,7 +30,12 @@ import java.util.stream.Stream;
  * fields even if the record has nested records, whose fields are flattened into the same JSON object. Thread-safe.
  */
 public final class RequestReader {
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
+    /** More than any request needs. Each distinct name costs far more time than a value. */
+    private static final int FIELDS_MAX = 4096;
+
+    private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                    .build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -129,6 +135,9 @@ public final class RequestReader {
                     throw invalid(
                             requestType,
                             "a list has more than " + limits.elementsMax() + " elements; split the request");
+                }
+                if (parent.inObject() && parent.getEntryCount() > FIELDS_MAX) {
+                    throw invalid(requestType, "an object has more than " + FIELDS_MAX + " fields");
                 }
                 if ((token.isScalarValue() || token.isStructStart()) && ++valueCount > limits.valuesMax()) {
                     throw invalid(

@@ -193,6 +193,12 @@ class HttpTopicsTest {
         String tooWide = "{\"messages\":[" + ("[" + "0,".repeat(1000) + "0],").repeat(200) + "malformed";
         assertThat(post(400, request("t.long/batch"), tooWide).path("error").asText())
                 .contains("more than 150000 JSON values");
+
+        String manyHeaders = IntStream.range(0, 5000)
+                .mapToObj(i -> "\"h" + i + "\":\"\",")
+                .collect(Collectors.joining("", "{\"messages\":[{\"headers\":{", "malformed"));
+        assertThat(post(400, request("t.long/batch"), manyHeaders).path("error").asText())
+                .contains("more than 4096 fields");
     }
 
     @Test
