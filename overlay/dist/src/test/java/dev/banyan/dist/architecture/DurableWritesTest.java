@@ -2,9 +2,9 @@ package dev.banyan.dist.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.base.platform.SparseOutputStream;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.AtomicRenamer;
+import dev.banyan.overlay.base.platform.SparseOutputStream;
 import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

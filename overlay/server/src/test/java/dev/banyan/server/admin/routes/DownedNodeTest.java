@@ -118,7 +118,8 @@ class DownedNodeTest {
             leaf.send(leaf.request("/v1/state/load").POST(BodyPublishers.ofString("{\"value\":\"0.4\"}")));
             assertThat(stateChanges.next().path("value").asText()).isEqualTo("0.4");
 
-            // Checked before the limit is lifted: the root may then plan other stripes for the new rates, and the chunks
+            // Checked before the limit is lifted: the root may then plan other stripes for the new rates, and the
+            // chunks
             // in flight on the former paths arrive twice.
             for (TopicNode recipient : List.of(relay, leaf)) {
                 assertThat(transferOf(recipient).verifiedBytes()).isLessThan(FILE_BYTES);

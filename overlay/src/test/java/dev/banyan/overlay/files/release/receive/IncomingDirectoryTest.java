@@ -193,8 +193,7 @@ class IncomingDirectoryTest {
     void aSmallUpdateOfManyFilesIsHashedWithoutOpeningThemAgain() throws IOException {
         AtomicLong reads = new AtomicLong();
         FileOpener counting = (path, options, attributes) -> {
-            if (String.valueOf(path.getFileName()).endsWith("x")
-                    && !options.contains(StandardOpenOption.WRITE)) {
+            if (String.valueOf(path.getFileName()).endsWith("x") && !options.contains(StandardOpenOption.WRITE)) {
                 reads.incrementAndGet();
             }
             return FileOpener.SYSTEM.open(path, options, attributes);
