@@ -50,7 +50,7 @@ install_build_tools() {
 install_test_tools() {
     require_version Node.js 26 node --version
     install_programs docker-registry skopeo ctr:containerd runc tinyproxy:tinyproxy-bin getfattr:attr getfacl:acl getcap:libcap2-bin \
-        nginx:nginx-light curl openssl chromium chromedriver:chromium-driver ip:iproute2 iptables strace promtool:prometheus aria2c:aria2 debootstrap \
+        nginx:nginx-light curl openssl chromium chromedriver:chromium-driver certutil:libnss3-tools ip:iproute2 iptables strace promtool:prometheus aria2c:aria2 debootstrap \
         nft:nftables mkfs.ext4:e2fsprogs xfs_io:xfsprogs faketime rsync python3 pip3:python3-pip \
         /var/lib/dpkg/info/python3-libtorrent.list:python3-libtorrent
     [[ -d $NODE_PATH/eventsource ]] || npm install --prefix "$cache/npm" --ignore-scripts --no-audit --no-fund eventsource@5

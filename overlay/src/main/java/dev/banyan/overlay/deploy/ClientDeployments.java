@@ -1,9 +1,11 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.DeploymentGeneration;
+import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.OverlayException;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /** Adds to {@link Deployments} what a standalone node needs for its remote clients. Thread-safe. */
 public interface ClientDeployments extends Deployments {
@@ -32,4 +34,13 @@ public interface ClientDeployments extends Deployments {
      * @throws OverlayException if the name has never been deployed
      */
     Map<String, Requester> requesters(String name);
+
+    /** Returns a view whose commands fail unless the deployment's {@link DeploymentActions#expect} begins with this text. */
+    ClientDeployments expecting(String state);
+
+    /** Asks the members, and returns the commands that apply to the deployment. Changes nothing. */
+    CompletionStage<DeploymentActions> actions(String name);
+
+    /** Returns what this node knows of the waves of a status's generation. */
+    MemberWaves waves(DeploymentStatus status);
 }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.base.digest.FieldWriter;
 import dev.banyan.overlay.base.digest.Sha256;
@@ -20,12 +21,14 @@ import java.util.Optional;
  *
  * @param requestId becomes the ID of the generation, if the command adds one; the same in each retry
  * @param limit the selector of the members that the command may affect; empty for all
+ * @param expected the beginning of the {@link #stateOf state} that the client has seen; empty for any
  */
-record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String limit, Attribution attribution) {
+record CommandCall(
+        DeploymentKey key, String requestId, boolean isRemote, String limit, Attribution attribution, String expected) {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** @param verb the command's name; gives commands with the same {@link Requester#requestKey} different IDs */
-    static CommandCall of(DeploymentKey key, String verb, Optional<Requester> requester) {
+    static CommandCall of(DeploymentKey key, String verb, Optional<Requester> requester, String expected) {
         String random = HexFormat.of().toHexDigits(RANDOM.nextLong());
         return requester
                 .map(client -> new CommandCall(
@@ -33,8 +36,9 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
                         client.requestKey().isEmpty() ? random : deriveRequestId(key, verb, client),
                         true,
                         client.limit().map(Selector::toString).orElse(""),
-                        new Attribution(client.subject(), client.job())))
-                .orElseGet(() -> new CommandCall(key, random, false, "", Attribution.NONE));
+                        new Attribution(client.subject(), client.job()),
+                        expected))
+                .orElseGet(() -> new CommandCall(key, random, false, "", Attribution.NONE, expected));
     }
 
     private static String deriveRequestId(DeploymentKey key, String verb, Requester client) {
@@ -45,6 +49,19 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
                 .text(client.requestKey())
                 .toBytes();
         return HexFormat.of().formatHex(Sha256.create().digest(request), 0, Long.BYTES);
+    }
+
+    /** Identifies what an operator decides on: the generation, its attempt and its phase, but not the current wave. */
+    static String stateOf(Generation head) {
+        return head.token() + "." + head.phase();
+    }
+
+    /** Throws {@link OverlayException} if the deployment is no longer in the state that the client has seen. */
+    void requireExpected(Ledger ledger) {
+        if (!ledger.head().map(CommandCall::stateOf).orElse("").startsWith(expected)) {
+            throw new OverlayException(
+                    key + " has changed since it was displayed, so nothing was done; check its state and decide again");
+        }
     }
 
     Commands.Stamp stamp(String message) {

@@ -154,7 +154,7 @@ public final class DeploymentService {
     }
 
     public ClientDeployments api() {
-        return new DeploymentsView(context, commands, queries, savings, Optional.empty(), Optional.empty());
+        return new DeploymentsView(context, commands, queries, savings, Optional.empty(), Optional.empty(), "");
     }
 
     /**

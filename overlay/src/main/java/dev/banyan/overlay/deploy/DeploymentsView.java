@@ -44,6 +44,7 @@ import java.util.stream.Collectors;
  * @param chosenEnvironment the chosen environment, normalized; empty if none was chosen, in which case {@link
  *     #keyToChange}, {@link #keyToShow} or {@link #keyToDeploy} decides
  * @param requester the client on whose behalf commands run; empty for local commands
+ * @param expected see {@link #expecting}; empty for any state
  */
 record DeploymentsView(
         DeployContext context,
@@ -51,7 +52,8 @@ record DeploymentsView(
         StatusQueries queries,
         SavingsSurvey savingsSurvey,
         Optional<String> chosenEnvironment,
-        Optional<Requester> requester)
+        Optional<Requester> requester,
+        String expected)
         implements ClientDeployments {
     @Override
     public ClientDeployments environment(String environment) {
@@ -61,16 +63,34 @@ record DeploymentsView(
                 queries,
                 savingsSurvey,
                 Optional.of(DeploymentKey.normalized(environment)),
-                requester);
+                requester,
+                expected);
     }
 
     @Override
     public ClientDeployments onBehalfOf(Requester client) {
-        return new DeploymentsView(context, commands, queries, savingsSurvey, chosenEnvironment, Optional.of(client));
+        return new DeploymentsView(
+                context, commands, queries, savingsSurvey, chosenEnvironment, Optional.of(client), expected);
+    }
+
+    @Override
+    public ClientDeployments expecting(String state) {
+        return new DeploymentsView(context, commands, queries, savingsSurvey, chosenEnvironment, requester, state);
+    }
+
+    @Override
+    public CompletionStage<DeploymentActions> actions(String name) {
+        return toApiStage(() -> commands.actions(commandCall(keyToChange(name), "actions")));
+    }
+
+    @Override
+    public MemberWaves waves(DeploymentStatus status) {
+        return commands.waves(
+                DeploymentKey.decode(status.name()), status.generation().id());
     }
 
     private CommandCall commandCall(DeploymentKey key, String verb) {
-        return CommandCall.of(key, verb, requester);
+        return CommandCall.of(key, verb, requester, expected);
     }
 
     /** The environments in which the name is deployed or, if there are none, those from which it was removed. */

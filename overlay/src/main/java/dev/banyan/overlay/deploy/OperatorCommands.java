@@ -16,11 +16,14 @@ import dev.banyan.overlay.deploy.common.PatchBases;
 import dev.banyan.overlay.deploy.common.UploadedVersion;
 import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Assignment;
+import dev.banyan.overlay.deploy.core.CommandRefusedException;
 import dev.banyan.overlay.deploy.core.Commands;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Rollback;
@@ -40,6 +43,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +51,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -395,6 +401,7 @@ final class OperatorCommands {
         DeploymentKey key = call.key();
         return context.thread().call(Duration.ZERO, () -> {
             Commands commands = upToDateCommands(key, survey);
+            call.requireExpected(commands.ledger());
             Generation generation = call.applyRequester(commands.ledger(), command.apply(commands));
             if (commands.ledger().head().filter(generation::equals).isEmpty()) {
                 rollouts.writeAndDrive(key, generation);
@@ -411,14 +418,9 @@ final class OperatorCommands {
                 options.selector().map(scope -> call.restrictToLimit(scope.toString())),
                 options.immediate());
         Function<Commands, Generation> command = commands -> {
+            call.requireExpected(commands.ledger());
             requirePermitted(call, commands);
-            Generation planned = commands.rollback(call.stamp(options.message()), request);
-            if (request.version().isEmpty() && goesFurtherBack(commands.ledger(), planned, request.scope())) {
-                throw new OverlayException(key
-                        + " has already been rolled back, so nothing was changed; to go further back, name the version: --version-id "
-                        + VersionId.abbreviate(planned.intent().desired().version()));
-            }
-            return planned;
+            return planRollback(call, commands, options.message(), request);
         };
         return remote.executeOnce(
                 call,
@@ -457,6 +459,70 @@ final class OperatorCommands {
                             .thenCompose(_ -> execute(call, survey, command))
                             .thenApply(generation -> new Started(generation.id(), notes));
                 }));
+    }
+
+    private static Generation planRollback(
+            CommandCall call, Commands commands, String message, Rollback.Request request) {
+        Generation planned = commands.rollback(call.stamp(message), request);
+        if (request.version().isEmpty() && goesFurtherBack(commands.ledger(), planned, request.scope())) {
+            throw new OverlayException(call.key()
+                    + " has already been rolled back, so nothing was changed; to go further back, name the version: --version-id "
+                    + VersionId.abbreviate(planned.intent().desired().version()));
+        }
+        return planned;
+    }
+
+    /** Plans each command without recording it, so that the result follows from the rules of the commands themselves. */
+    CompletableFuture<DeploymentActions> actions(CommandCall call) {
+        return surveyHead(call.key()).thenApply(survey -> {
+            Generation head = context.displayedLedger(call.key()).head().orElseThrow();
+            Map<String, String> actions = new LinkedHashMap<>();
+            try {
+                Commands commands = upToDateCommands(call.key(), survey);
+                requirePermitted(call, commands);
+                BiConsumer<String, Supplier<Generation>> offer = (action, command) -> {
+                    try {
+                        Generation planned = call.applyRequester(commands.ledger(), command.get());
+                        Optional<Content> version = planned.reverts()
+                                ? planned.lastStable()
+                                : Optional.of(planned.intent().desired());
+                        if (!planned.equals(head)) {
+                            actions.put(action, version.map(Content::version).orElse(""));
+                        }
+                    } catch (CommandRefusedException | OverlayException _) {
+                        // The command does not apply in this state.
+                    }
+                };
+                if (head.phase().isAdvancing()
+                        && survey.hasFlag(head.progress().turn().driver(), Report.Flag.DRIVES)) {
+                    offer.accept("pause", commands::pause);
+                } else {
+                    offer.accept(
+                            head.phase() == Progress.Phase.HELD ? "promote" : "resume",
+                            () -> commands.resume(false, Migration.Decision.NONE));
+                }
+                offer.accept("retryMigration", () -> commands.resume(false, Migration.Decision.RETRY));
+                offer.accept("skipMigration", () -> commands.resume(false, Migration.Decision.SKIP));
+                offer.accept("rollback", () -> planRollback(call, commands, "", Rollback.Request.PREVIOUS));
+                offer.accept(
+                        "rollbackNow",
+                        () -> planRollback(
+                                call, commands, "", new Rollback.Request(Optional.empty(), Optional.empty(), true)));
+                return new DeploymentActions(CommandCall.stateOf(head), actions, "");
+            } catch (CommandRefusedException | OverlayException e) {
+                return new DeploymentActions(CommandCall.stateOf(head), Map.of(), String.valueOf(e.getMessage()));
+            }
+        });
+    }
+
+    MemberWaves waves(DeploymentKey key, String generationId) {
+        return new MemberWaves(
+                context.displayedLedger(key)
+                        .find(generationId)
+                        .filter(one -> one.intent().kind() == Intent.Kind.DEPLOY)
+                        .map(one -> one.intent().strategy().canary())
+                        .orElse(0),
+                rollouts.waves(generationId));
     }
 
     /** Whether a rollback would go further back than an earlier rollback of the same members, instead of continuing it. */

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.RolloutTakeover;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.common.DeployMessages;
 import dev.banyan.overlay.deploy.common.DeployThread;
@@ -15,11 +16,13 @@ import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.deploy.records.DeploymentKey;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,12 +45,17 @@ final class Rollouts {
     /** The number of takeovers that are kept for the event log. */
     private static final int TAKEOVERS_MAX = 64;
 
+    /** The number of generations for which the members' waves are kept. */
+    private static final int WAVE_HISTORIES_MAX = 256;
+
     private record DrivenRollout(DeploymentKey key, Generation initialGeneration, Driver driver) {}
 
     private final DeployContext context;
     private final MemberSurveys surveys;
     private final Map<DeploymentKey, DrivenRollout> drivenRollouts = new ConcurrentHashMap<>();
     private final Map<DeploymentKey, Standby> standbys = new HashMap<>();
+    private final Map<String, Map<String, Integer>> wavesByGeneration =
+            Collections.synchronizedMap(new BoundedMap<>(WAVE_HISTORIES_MAX));
 
     private final Consumer<String> recordsListener = this::recordsChanged;
     private volatile boolean isWatching;
@@ -83,6 +91,25 @@ final class Rollouts {
     /** The last takeovers in which this node took part, oldest first. May be called on any thread. */
     List<RolloutTakeover> takeovers() {
         return takeovers;
+    }
+
+    /** See {@link MemberWaves#byMember}. May be called on any thread. */
+    Map<String, Integer> waves(String generationId) {
+        return wavesByGeneration.getOrDefault(generationId, Map.of());
+    }
+
+    private void writeStep(DeploymentKey key, Generation head, Generation next, Survey survey) {
+        int wave = next.progress().waves().count();
+        if (wave > head.progress().waves().count()) {
+            Map<String, Integer> waves = new TreeMap<>(waves(next.id()));
+            survey.relativeTo(head).targets().forEach((member, report) -> {
+                if (!report.state().hasPassedGate() && next.isInOpenWave(member)) {
+                    waves.putIfAbsent(member, wave);
+                }
+            });
+            wavesByGeneration.put(next.id(), Collections.unmodifiableMap(waves));
+        }
+        writeGeneration(key, next);
     }
 
     /** Writes a generation to this node's record, and starts to drive its rollout if the rollout needs a driver. */
@@ -153,7 +180,8 @@ final class Rollouts {
                                 .filter(_ -> isFresh(askedNanos))
                                 .ifPresent(currentHead -> rollout.driver()
                                         .step(context.nowNanos(), currentHead, survey)
-                                        .ifPresent(next -> writeGeneration(rollout.key(), currentHead.with(next)))),
+                                        .ifPresent(next ->
+                                                writeStep(rollout.key(), currentHead, currentHead.with(next), survey))),
                         context.thread())
                 .whenCompleteAsync(
                         (_, failure) -> {

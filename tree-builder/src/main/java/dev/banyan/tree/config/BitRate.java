@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A bit rate in human-readable form: {@code 400mbit}, {@code 1.5gbit}, {@code 64kbit}, or a plain number of bits per
+ * A bit rate in human-readable form: {@code 400mbit}, {@code 1.5gbit}, {@code 64 kbit/s}, or a plain number of bits per
  * second. Units are decimal and case-insensitive, as in the Linux command {@code tc}.
  *
  * @param bitsPerSecond 0 or more
@@ -15,7 +15,7 @@ public record BitRate(long bitsPerSecond) {
     public static final long MAX_BITS_PER_SECOND = 1_000_000_000_000L;
 
     private static final Pattern SYNTAX =
-            Pattern.compile("(\\d{1,18}(?:\\.\\d{1,12})?) ?(?:([kmgt]?)bit)?", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("(\\d{1,18}(?:\\.\\d{1,12})?) ?(?:([kmgt]?)bit(?:/s)?)?", Pattern.CASE_INSENSITIVE);
     private static final String PREFIXES = "kmgt";
 
     public BitRate {

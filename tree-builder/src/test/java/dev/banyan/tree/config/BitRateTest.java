@@ -17,6 +17,7 @@ class BitRateTest {
         "64kbit,64000",
         "400mbit,400000000",
         "400 MBit,400000000",
+        "40.0 Mbit/s,40000000",
         "1.5gbit,1500000000",
         "1TBIT,1000000000000",
         "0.001kbit,1"
@@ -28,18 +29,7 @@ class BitRateTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "",
-                "fast",
-                "-1",
-                "-1mbit",
-                "1.mbit",
-                "mbit",
-                "10 MB",
-                "10Mbit/s",
-                "10mibit",
-                "1,5gbit",
-                "1e9",
-                "\u0661"
+                "", "fast", "-1", "-1mbit", "1.mbit", "mbit", "10 MB", "10MB/s", "10mibit", "1,5gbit", "1e9", "\u0661"
             })
     void refusesWhatIsNoRateAndNamesIt(String text) {
         assertThatThrownBy(() -> BitRate.parse(text))

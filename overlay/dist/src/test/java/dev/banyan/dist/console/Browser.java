@@ -1,9 +1,14 @@
 package dev.banyan.dist.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -19,6 +24,27 @@ public final class Browser {
     /** Whether both are installed. */
     public static boolean isInstalled() {
         return program("chromium").isPresent() && program("chromedriver").isPresent();
+    }
+
+    /** Whether {@link #startTrusting} is available too. */
+    public static boolean canTrustCertificates() {
+        return isInstalled() && program("certutil").isPresent();
+    }
+
+    /** Starts a browser that trusts a CA, given in PEM format. Chromium reads it from the NSS database in its home directory. */
+    public static ChromeDriver startTrusting(Path profile, String ca) throws IOException, InterruptedException {
+        Path database = Files.createDirectories(profile.resolve(".pki/nssdb"));
+        Files.writeString(database.resolve("ca.crt"), ca);
+        Process certutil = new ProcessBuilder(
+                        "sh",
+                        "-ec",
+                        "certutil -d sql:. -N --empty-password; certutil -d sql:. -A -n banyan -t C,, -a -i ca.crt")
+                .directory(database.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(certutil.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(certutil.waitFor()).as(output).isZero();
+        return start(profile);
     }
 
     private static Optional<Path> program(String name) {
@@ -51,6 +77,7 @@ public final class Browser {
         options.setCapability(ChromeOptions.LOGGING_PREFS, logs);
         return new ChromeDriver(
                 new ChromeDriverService.Builder()
+                        .withEnvironment(Map.of("HOME", profile.toString()))
                         .usingDriverExecutable(
                                 program("chromedriver").orElseThrow().toFile())
                         .build(),

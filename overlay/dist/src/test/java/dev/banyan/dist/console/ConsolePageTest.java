@@ -74,6 +74,8 @@ class ConsolePageTest {
         other.join("main");
         await().until(() -> ask("GET", "/v1/tree").get("nodes").size() == 2);
         browser = Browser.start(Files.createDirectory(directory.resolve("profile")));
+        browser.get(admin + "/");
+        assertThat(browser.getCurrentUrl()).isEqualTo(admin + "/console");
         browser.get(admin + ask("POST", "/v1/console").get("path").textValue());
     }
 
@@ -115,15 +117,18 @@ class ConsolePageTest {
     /** One after the other in one page, as an operator works: a browser takes seconds to start. */
     @Test
     void showsTheGroupSendsAFileAndTellsWhyANodeIsWhereItIs() throws Exception {
+        ConsolePage page = new ConsolePage(browser);
+        page.click("Transfers");
         await().until(() -> texts(".site text").equals(List.of("<i>us · 1 member", "eu · 1 member")));
         assertThat(texts(".wire.across title")).containsExactly("member a to member b");
         browser.findElement(By.xpath("//button[.='Show the tree']")).click();
         await().until(() ->
                 browser.findElements(By.cssSelector(".member .name")).size() == 2);
-        assertThat(browser.getCurrentUrl()).as("the code is gone").isEqualTo(admin + "/console");
+        assertThat(browser.getCurrentUrl()).as("the code is gone").isEqualTo(admin + "/console#/transfers");
 
         Path file = Files.write(directory.resolve(ODD_NAME), new byte[300_000]);
         browser.findElement(By.cssSelector("input[type=file]")).sendKeys(file.toString());
+        page.confirm("Send");
         await().until(() -> text(".transfers .state").startsWith("complete"));
         JsonNode transfer = ask("GET", "/v1/transfers").get("transfers").get(0);
         assertThat(text(".transfers .name"))
@@ -143,6 +148,7 @@ class ConsolePageTest {
 
         browser.navigate().refresh();
         await("the session goes on").until(() -> text("#node").equals("a"));
+        page.awaitText(".lead", "has been a child of a");
         assertThat(browser.getTitle()).isEqualTo("a · Banyan");
         assertThat(browser.manage().logs().get(LogType.BROWSER).getAll())
                 .as("what the browser complains of")

@@ -11,13 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.openqa.selenium.By;
-import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.logging.LogType;
 
@@ -32,6 +31,7 @@ class DeploymentConsoleTest {
     Path directory;
 
     private ChromeDriver browser;
+    private ConsolePage page;
 
     @AfterEach
     void quit() {
@@ -76,31 +76,13 @@ class DeploymentConsoleTest {
 
     private void open(DeployFleet fleet) throws IOException {
         browser = Browser.start(Files.createDirectory(directory.resolve("profile")));
-        browser.get(fleet.run("console", "--no-browser").out().strip());
-        click("Deployments");
+        page = new ConsolePage(browser);
+        page.open(fleet.run("console", "--no-browser").out(), "Deployments");
     }
 
-    private void screenshot(String name) throws IOException {
-        Files.write(
-                Files.createDirectories(Path.of("target/console")).resolve(name),
-                browser.getScreenshotAs(OutputType.BYTES));
-    }
-
-    private void click(String label) {
-        clickWithin("", label);
-    }
-
-    private void clickIn(String environment, String... labels) {
-        for (String label : labels) {
-            clickWithin("//li[h2/span[.='" + environment + "']]", label);
-        }
-    }
-
-    private void clickWithin(String parent, String label) {
-        By button = By.xpath(
-                parent + "//*[self::button or self::summary][.='" + label + "' and not(@hidden or @disabled)]");
-        await(label).until(() -> !browser.findElements(button).isEmpty());
-        browser.findElement(button).click();
+    private void command(String title, String label) {
+        page.controlOf(title, label).click();
+        page.confirm(label);
     }
 
     /** Waits for a state, and compares the page with the command's JSON. */
@@ -110,16 +92,11 @@ class DeploymentConsoleTest {
                     fleet.run("deployment", "status", "shop", "--json").json();
             assertThat(report.at("/generation/state").asText()).isEqualTo(state);
             assertThat(texts(".state")).containsExactly(word(state));
-            assertThat(texts(".counts b"))
-                    .isEqualTo(report.path("counts").properties().stream()
-                            .filter(count -> count.getValue().asInt() > 0)
-                            .map(count -> count.getValue() + " " + word(count.getKey()))
-                            .toList());
-            assertThat(texts(".waves li"))
-                    .isEqualTo(IntStream.range(0, report.path("wave").asInt())
-                            .mapToObj(wave -> "wave " + (wave + 1) + ": "
-                                    + report.path("waveSizes").get(wave))
-                            .toList());
+            assertThat(texts(".desired").getFirst())
+                    .endsWith(report.path("conditions").properties().stream()
+                            .map(count -> count.getValue() + " " + count.getKey())
+                            .collect(Collectors.joining(", ")));
+            assertThat(texts(".waves li")).hasSize(report.path("wave").asInt());
         });
     }
 
@@ -150,7 +127,13 @@ class DeploymentConsoleTest {
             assertThat(copies).as("copies from the source").isBetween(1.0, 1.2);
             assertShown(fleet, "SUCCEEDED");
             assertThat(texts(".waves li"))
-                    .containsExactly("wave 1: 1", "wave 2: 5", "wave 3: 5", "wave 4: 5", "wave 5: 4");
+                    .map(wave -> wave.replaceAll("web-\\d+", "m"))
+                    .containsExactly(
+                            "wave 1 (canary): m",
+                            "wave 2: m, m, m, m, m",
+                            "wave 3: m, m, m, m, m",
+                            "wave 4: m, m, m, m, m",
+                            "wave 5: m, m, m, m");
 
             DeployFleet.Run bad = fleet.deploy(build("bad", "echo migrating; echo '<b>no such table'; exit 1"), WAVES);
             assertThat(bad.exitCode()).isOne();
@@ -159,18 +142,17 @@ class DeploymentConsoleTest {
             assertAllRun(fleet, "good");
             assertShown(fleet, "ROLLED_BACK");
             assertThat(texts(".problems pre")).containsExactly("migrating\n<b>no such table");
-            screenshot("deployment.png");
+            page.screenshot("deployment.png");
 
             assertThat(fleet.deploy(build("next", "true"), WAVES + " --interval 1h --detach")
                             .exitCode())
                     .isZero();
             assertShown(fleet, "ROLLING_OUT");
-            click("Pause");
+            command("shop", "Pause");
             assertShown(fleet, "PAUSED");
-            click("Resume");
+            command("shop", "Resume");
             assertShown(fleet, "ROLLING_OUT");
-            click("Roll back");
-            click("Roll back all members?");
+            command("shop", "Roll back");
             assertShown(fleet, "ROLLED_BACK");
             assertAllRun(fleet, "good");
             assertThat(browser.manage().logs().get(LogType.BROWSER).getAll()).isEmpty();
@@ -204,38 +186,36 @@ class DeploymentConsoleTest {
             Path outage = Files.createFile(directory.resolve("down-3"));
             open(fleet);
 
-            awaitTexts(".environment", "default", "live");
-            awaitTexts(".counts li", "1 current web-1", "1 unhealthy web-3", "1 current web-2");
-            assertThat(texts(".health")).containsExactly("", "1 unhealthy");
+            page.awaitText(".deployments", "shop succeeded", "shop (live) succeeded", "1 current, 1 unhealthy");
             assertThat(texts(".problems pre")).containsExactly("connection refused");
-            clickIn("live", "History");
+            page.controlOf("shop (live)", "History").click();
             await().until(() -> texts(".history li").size() == 2);
             assertThat(texts(".history li")).allMatch(line -> line.endsWith("stage=live"));
-            screenshot("environments.png");
+            page.screenshot("environments.png");
             Files.delete(outage);
-            awaitTexts(".counts b", "1 current", "2 current");
-
-            clickIn("live", "Roll back now", "Roll back all members of live at once, without draining?");
+            page.awaitText(".desired", "2 current");
+            command("shop (live)", "Roll back now");
             awaitTexts(".state", "succeeded", "rolled back");
             assertThat(fleet.versions()).containsExactly("2", "1", "1");
             await().until(() -> texts(".history li").get(0).startsWith("3: rollback to "));
 
-            clickIn("default", "Roll back", "Roll back all members?");
+            command("shop", "Roll back");
             awaitTexts(".state", "rolled back", "rolled back");
             assertThat(fleet.versions()).containsOnly("1");
             assertThat(directory.resolve("2.drained")).hasContent("1");
 
             await("a finished rollback cannot be repeated")
-                    .until(() -> texts("button[name=rollback]:not([hidden])").isEmpty());
+                    .until(() -> texts("button").isEmpty());
+            assertThat(page.log()).isEmpty();
 
             fleet.deploy(checkedBuild("3"), "--min-healthy 0s --environment live")
                     .assertSucceeded();
-            clickIn("live", "Roll back");
-            assertThat(texts("[data-sure]")).containsExactly("Roll back all members of live?");
+            page.controlOf("shop (live)", "Roll back").click();
             fleet.deploy(checkedBuild("4"), "--min-healthy 0s --environment live")
                     .assertSucceeded();
-            await("the question lapses").until(() -> texts("[data-sure]").isEmpty());
-            assertThat(browser.manage().logs().get(LogType.BROWSER).getAll()).isEmpty();
+            page.confirm("Roll back");
+            page.awaitText("#results", "has changed since it was displayed");
+            assertThat(fleet.versions()).containsExactly("1", "4", "4");
         }
     }
 
@@ -259,14 +239,15 @@ class DeploymentConsoleTest {
                         fetch = real;
                         return new Response('{"error": "refused late"}', { status: 202 });
                     };""");
-            click("Resume");
-            await().until(() ->
-                    browser.findElement(By.tagName("body")).getText().contains("refused late"));
+            command("shop (test)", "Retry migration");
+            page.awaitText("#results", "refused late");
 
-            clickIn("test", "Retry migration", "Run the migration again?");
-            await().until(() ->
-                    Files.readAllLines(runs).size() == 2 && texts(":disabled").isEmpty());
-            clickIn("test", "Skip migration", "Continue without running it?");
+            command("shop (test)", "Retry migration");
+            await().until(() -> Files.readAllLines(runs).size() == 2);
+            page.awaitText("#results", "Resumed version");
+            await().until(() -> fleet.run("deployment", "status", "shop").out().contains("is unknown"));
+            browser.navigate().refresh();
+            command("shop (test)", "Skip migration");
 
             awaitTexts(".state", "succeeded");
             assertThat(fleet.versions()).containsExactly("1");

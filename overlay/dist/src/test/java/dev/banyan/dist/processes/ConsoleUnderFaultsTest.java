@@ -63,6 +63,9 @@ class ConsoleUnderFaultsTest {
             ChromeDriver browser = Browser.start(Files.createDirectory(directory.resolve("profile")));
             try {
                 browser.get(source.console());
+                await().until(() ->
+                        !browser.findElements(By.linkText("Transfers")).isEmpty());
+                browser.findElement(By.linkText("Transfers")).click();
                 browser.executeScript(KEEP_REPORTS);
                 show(browser, "before", page -> assertTree(page, NODES));
 

@@ -175,8 +175,8 @@ class ImagePushProcessTest {
 
             String note = "unreachable and not counted: n4";
             await().untilAsserted(() ->
-                    assertThat(at(pusher, "image", "status", "shop:1").err()).contains(note));
-            assertThat(at(pusher, push).succeeds().err()).contains(note);
+                    assertThat(at(pusher, "image", "status", "shop:1").out()).contains("1 offline: n4"));
+            assertThat(at(pusher, push).succeeds().out()).contains("1 offline: n4");
             assertThat(at(pusher, "tree").out()).containsPattern("unreachable since .*: n4");
 
             pusher.signal("TERM");
@@ -184,8 +184,8 @@ class ImagePushProcessTest {
             pusher.start().awaitTreeOf(3);
 
             String file = Files.writeString(directory.resolve("app.txt"), "1").toString();
+            assertThat(at(pusher, push).succeeds().out()).contains("1 offline: n4");
             for (String[] command : List.of(
-                    push,
                     new String[] {"send", file, "--name", "copy.txt", "--allow-unreachable"},
                     new String[] {"deploy", file, "--dry-run"},
                     new String[] {"deploy", file},

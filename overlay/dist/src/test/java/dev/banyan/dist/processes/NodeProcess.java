@@ -99,7 +99,7 @@ public final class NodeProcess {
     }
 
     /** Sends a signal: STOP, CONT, TERM. */
-    void signal(String signal) throws IOException, InterruptedException {
+    public void signal(String signal) throws IOException, InterruptedException {
         Process kill = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid())).start();
         assertThat(kill.waitFor()).as("kill -" + signal).isZero();
     }
@@ -137,7 +137,7 @@ public final class NodeProcess {
                 .toArray(String[]::new);
     }
 
-    JsonNode get(String path) {
+    public JsonNode get(String path) {
         try {
             return JSON.readTree(exchange(path, null).body());
         } catch (IOException e) {
@@ -155,7 +155,7 @@ public final class NodeProcess {
     }
 
     /** The same with that limit. */
-    String sendAt(String limit, Path file) throws IOException {
+    public String sendAt(String limit, Path file) throws IOException {
         ObjectNode order = JSON.createObjectNode().put("file", file.toString()).put("limit", limit);
         return "/v1/transfers/" + send(order).path("id").asText();
     }
@@ -171,7 +171,7 @@ public final class NodeProcess {
         return JSON.readTree(answer.body());
     }
 
-    HttpResponse<String> post(String path, String body) throws IOException {
+    public HttpResponse<String> post(String path, String body) throws IOException {
         return exchange(path, body);
     }
 

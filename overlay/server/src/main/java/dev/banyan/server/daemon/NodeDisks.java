@@ -37,7 +37,10 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
                 .ask(selector)
                 .thenApply(answers -> new StorageReport(
                         answers.byMember(),
-                        Stream.concat(answers.silent().stream(), answers.without().stream())
+                        Stream.of(answers.silent(), answers.without(), group.absentMembers(selector))
+                                .flatMap(List::stream)
+                                .filter(member -> !answers.byMember().containsKey(member))
+                                .distinct()
                                 .sorted()
                                 .toList()));
     }

@@ -164,11 +164,18 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
 
     @Override
     public CompletionStage<List<TopicReport>> list() {
-        return group.topics()
-                .thenApply(topics -> topics.stream()
-                        .map(t -> new TopicReport(
-                                t.topic(), t.publishers(), t.subscribers(), t.messages(), t.behindBytes()))
-                        .toList());
+        return group.topicsAtRoot()
+                .thenCombine(
+                        group.topics(),
+                        (atRoot, local) -> atRoot.orElse(local).stream()
+                                .map(t -> new TopicReport(
+                                        t.topic(),
+                                        t.publishers(),
+                                        t.subscribers(),
+                                        t.messages(),
+                                        t.behindBytes(),
+                                        atRoot.isPresent()))
+                                .toList());
     }
 
     @Override

@@ -242,11 +242,24 @@ final class NodeTransfers implements TransferBackend {
 
     @Override
     public Optional<SendReport> limitRate(String id, long bitsPerSecond) {
-        return submitted.limit(id, bitsPerSecond);
+        return submitted.limit(id, bitsPerSecond).or(() -> refuseIfSupply(id));
     }
 
     @Override
     public Optional<SendReport> cancel(String id) {
-        return submitted.cancel(id);
+        return submitted.cancel(id).or(() -> refuseIfSupply(id));
+    }
+
+    /** Throws if the transfer supplies a version. Its recipients would request the version again, without the limit. */
+    private Optional<SendReport> refuseIfSupply(String id) {
+        group.history()
+                .transfer(TransferId.parse(id))
+                .map(status -> toReport(status).supplies())
+                .ifPresent(subject -> {
+                    throw new OverlayException("transfer " + id + " supplies members with the " + subject
+                            + ", which they would request again; to stop it, use 'banyan rollback' or 'banyan image remove';"
+                            + " to slow it down, use 'banyan limits' on its source");
+                });
+        return Optional.empty();
     }
 }

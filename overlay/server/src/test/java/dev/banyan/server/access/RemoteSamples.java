@@ -199,6 +199,7 @@ final class RemoteSamples {
                 .hides("live", ENVIRONMENT);
         deployment("GET", "").admits(VERB);
         deployment("GET", "/history").admits(VERB);
+        deployment("GET", "/actions").admits(VERB);
         deployment("POST", "/verify").admits(VERB);
         deployment("POST", "/promote").body("{'from':'preview','where':'role=web'}");
         for (String command : List.of("/pause", "/resume", "/repair", "/rollback", "/remove")) {

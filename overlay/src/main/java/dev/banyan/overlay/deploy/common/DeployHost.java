@@ -35,6 +35,9 @@ public interface DeployHost {
     /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
     List<String> unreachableMembers();
 
+    /** The sorted names of the failed or stopped members whose last labels match a selector; the empty one matches all. */
+    List<String> absentMembers(String selector);
+
     /** The site of each live member, by member name. */
     Map<String, String> sites();
 

@@ -25,7 +25,7 @@ public record ImageState(Kind kind, String detail) {
         REFUSED,
         /** Is in the group, but has not responded. */
         SILENT,
-        /** Has recently vanished from the group, because it crashed or was cut off. */
+        /** Has recently stopped, crashed or been cut off. */
         OFFLINE
     }
 

@@ -138,6 +138,10 @@ public final class ImageSurveys {
         addPlaceholders.accept(result.answers().without(), ImageState.of(ImageState.Kind.SILENT));
         addPlaceholders.accept(context.host().vanishedMembers(), ImageState.of(ImageState.Kind.OFFLINE));
         addPlaceholders.accept(result.answers().silent(), ImageState.of(ImageState.Kind.SILENT));
+        context.host()
+                .absentMembers(probe.selector())
+                .forEach(member ->
+                        replies.putIfAbsent(member, new Reply(ImageState.of(ImageState.Kind.OFFLINE), 0, false)));
         replies.keySet().removeIf(member -> !Names.NODE.matcher(member).matches());
         return replies;
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node.member;
 
+import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.common.DeployHost;
 import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.files.release.ReleaseSender;
@@ -84,5 +85,11 @@ record GroupDeployHost(MemberFeatures member) implements DeployHost {
     @Override
     public Optional<SavedBytes> savedBytes(String transferName) {
         return member.history.get().lastSavedBytes(transferName);
+    }
+
+    @Override
+    public List<String> absentMembers(String selector) {
+        return member.absentMembers(
+                Optional.of(selector).filter(text -> !text.isEmpty()).map(Selector::parse));
     }
 }

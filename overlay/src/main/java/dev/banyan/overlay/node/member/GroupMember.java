@@ -14,6 +14,7 @@ import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.RolloutTakeover;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.SlowReceiver;
 import dev.banyan.overlay.StateTable;
@@ -235,6 +236,11 @@ public final class GroupMember implements Group {
         return features.unreachable;
     }
 
+    /** The sorted names of the members that have recently failed or stopped, and whose last labels match the selector. */
+    public List<String> absentMembers(Optional<Selector> selector) {
+        return features.absentMembers(selector);
+    }
+
     /** Resolves names, labels and a selector; see {@link Recipients#resolve}. */
     public List<String> resolve(List<String> recipients) {
         return features.resolveRecipients(recipients);
@@ -243,6 +249,15 @@ public final class GroupMember implements Group {
     /** The topics that this node knows, sorted by name. */
     public CompletionStage<List<TopicStatistics>> topics() {
         return Callbacks.onCallbackThread(features.topics.known());
+    }
+
+    /** The topics that the root knows, whose figures cover all members; empty if they cannot be obtained. */
+    public CompletionStage<Optional<List<TopicStatistics>>> topicsAtRoot() {
+        return Callbacks.onCallbackThread(new GroupDeployHost(features).root())
+                .thenCompose(root -> root.orElseThrow().equals(features.self)
+                        ? topics().thenApply(Optional::of)
+                        : features.topicSurvey.get().ask(root.orElseThrow()))
+                .exceptionally(_ -> Optional.empty());
     }
 
     public DurableTopics durableTopics() {

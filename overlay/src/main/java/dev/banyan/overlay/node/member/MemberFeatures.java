@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node.member;
 
+import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.base.threads.Lazy;
 import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.engine.bulk.PatchMode;
@@ -62,6 +63,7 @@ final class MemberFeatures {
     final Lazy<TrafficSurvey> traffic;
     final Lazy<BottleneckSurvey> bottlenecks;
     final Lazy<StorageSurvey> storageSurvey;
+    final Lazy<TopicSurvey> topicSurvey;
     final Lazy<PinSurvey> pins;
     final Topics topics;
     final InterruptionWatch interruptions;
@@ -144,6 +146,7 @@ final class MemberFeatures {
         this.interruptions = new InterruptionWatch(streams);
         this.topics = new Topics(
                 groupName, streams, services.topic(), host.nanoClock(), addressees, durableTopics, state.queries());
+        this.topicSurvey = new Lazy<>(() -> new TopicSurvey(state.queries(), topics::known));
         this.deployments = new Lazy<>(this::startDeployments);
         events.addSynchronousListener(memberLifecycle::onEvent);
     }
@@ -202,6 +205,7 @@ final class MemberFeatures {
         queries.startOnQuery(TrafficSurvey.TOPIC, traffic);
         queries.startOnQuery(StorageSurvey.TOPIC, storageSurvey);
         queries.startOnQuery(PinSurvey.PREFIX, pins);
+        queries.startOnQuery(TopicSurvey.TOPIC, topicSurvey);
         queries.startOnQuery(BottleneckSurvey.TOPIC, bottlenecks);
         queries.respondTo(Patches.OFFER_TOPIC, query -> transfers().patches().answerOffer(query));
         queries.respondTo(
@@ -256,5 +260,12 @@ final class MemberFeatures {
 
     List<String> failedRecipients(List<String> recipients) {
         return addressees.failedMembers(recipients);
+    }
+
+    /** See {@link UnreachableMembers#selectedBy}. */
+    List<String> absentMembers(Optional<Selector> selector) {
+        return unreachable.selectedBy(
+                selector.map(one -> one.restrict(List.of())).orElse(List.of()),
+                context().host().links()::revocationsOf);
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
@@ -37,24 +38,7 @@ public final class ConsoleFiles extends AllDirectives {
             // Browsers must revalidate, because an upgrade of the node changes the files.
             RawHeader.create("Cache-Control", "no-cache"));
 
-    private static final List<String> SCRIPTS = List.of(
-            "chart",
-            "console",
-            "deployments",
-            "dom",
-            "format",
-            "group",
-            "layout",
-            "node",
-            "place",
-            "remote",
-            "reports",
-            "send",
-            "sites",
-            "storage",
-            "transfers",
-            "tree",
-            "words");
+    private static final Pattern SCRIPT_NAME = Pattern.compile("[a-z]+\\.js");
 
     private static final List<String> LIBRARIES = List.of("d3-hierarchy.min.js", "uPlot.esm.js", "uPlot.min.css");
 
@@ -66,7 +50,7 @@ public final class ConsoleFiles extends AllDirectives {
         files.put("index.html", new Entry(DIRECTORY + "index.html", HTML));
         files.put("console.css", new Entry(DIRECTORY + "console.css", CSS));
         files.put("icon.svg", new Entry(DIRECTORY + "icon.svg", MediaTypes.IMAGE_SVG_XML.toContentType()));
-        SCRIPTS.forEach(name -> files.put(name + ".js", new Entry(DIRECTORY + name + ".js", SCRIPT)));
+
         addLibrary("d3-hierarchy", "dist/d3-hierarchy.min.js", SCRIPT);
         addLibrary("uplot", "dist/uPlot.esm.js", SCRIPT);
         addLibrary("uplot", "dist/uPlot.min.css", CSS);
@@ -101,7 +85,7 @@ public final class ConsoleFiles extends AllDirectives {
 
     /** Serves a file, or rejects the request if the name is unknown. */
     public Route file(String name) {
-        Entry entry = files.get(name);
+        Entry entry = SCRIPT_NAME.matcher(name).matches() ? new Entry(DIRECTORY + name, SCRIPT) : files.get(name);
         return entry == null
                 ? reject()
                 : respondWithHeaders(HEADERS, () -> getFromResource(entry.resource(), entry.type()));

@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.banyan.overlay.DeployedApplication;
 import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentState;
@@ -8,10 +9,12 @@ import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.deploy.ClientDeployments;
+import dev.banyan.overlay.deploy.MemberWaves;
 import dev.banyan.overlay.deploy.Requester;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -25,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param savings the traffic that was saved in distributing the version; set only if a single deployment is queried,
  *     and it has succeeded
  * @param hooks the hooks of the desired version (of the stable one if the rollout is or was rolled back), by their keys
- *     in the project file. This and {@code images} are set only if a single deployment is queried
+ *     in the project file. This and {@code images} are omitted in the response to a command
+ * @param waves null in the response to a command
  */
 public record DeploymentReport(
         String name,
@@ -44,7 +48,10 @@ public record DeploymentReport(
         String environment,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<String>> hooks,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> images) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> images,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable MemberWaves waves) {
+    public static final String UNHEALTHY = "unhealthy";
+
     public DeploymentReport {
         // The JSON omits these fields if they are empty.
         hooks = Objects.requireNonNullElse(hooks, Map.of());
@@ -59,6 +66,12 @@ public record DeploymentReport(
             String detail,
             List<String> output,
             boolean unhealthy) {
+        /** The state in words, with {@code unhealthy} apart from {@code failed}. */
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        public String condition() {
+            return unhealthy ? UNHEALTHY : conditionOf(state);
+        }
+
         static Member of(DeploymentStatus.Member member) {
             return new Member(
                     member.name(),
@@ -71,7 +84,7 @@ public record DeploymentReport(
     }
 
     public static DeploymentReport of(DeploymentStatus status) {
-        return of(status, null, Map.of(), Map.of());
+        return of(status, null, Map.of(), Map.of(), null);
     }
 
     /** Builds a report that includes the results of {@link ClientDeployments#requesters} and {@link Deployments#applications}. */
@@ -79,7 +92,8 @@ public record DeploymentReport(
             DeploymentStatus status,
             @Nullable Savings savings,
             Map<String, Requester> requesters,
-            Map<String, DeployedApplication> applications) {
+            Map<String, DeployedApplication> applications,
+            @Nullable MemberWaves waves) {
         DeploymentGeneration generation = status.generation();
         boolean isReverted =
                 generation.state() == DeploymentState.ROLLING_BACK || generation.state() == DeploymentState.ROLLED_BACK;
@@ -109,7 +123,36 @@ public record DeploymentReport(
                 status.environment(),
                 savings,
                 hooks,
-                application.images());
+                application.images(),
+                waves);
+    }
+
+    private static String conditionOf(DeploymentStatus.MemberState state) {
+        return state == DeploymentStatus.MemberState.WAITING
+                ? "waiting for content"
+                : state.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The number of members in each {@link Member#condition} that occurs, in the order of the states. */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public Map<String, Integer> conditions() {
+        int unhealthy = (int) members.stream().filter(Member::unhealthy).count();
+        Map<String, Integer> conditions = new LinkedHashMap<>();
+        for (DeploymentStatus.MemberState state : DeploymentStatus.MemberState.values()) {
+            boolean isFailed = state == DeploymentStatus.MemberState.FAILED;
+            if (isFailed) {
+                conditions.put(UNHEALTHY, unhealthy);
+            }
+            conditions.put(conditionOf(state), count(state) - (isFailed ? unhealthy : 0));
+        }
+        conditions.values().removeIf(count -> count == 0);
+        return conditions;
+    }
+
+    /** The ID of the version that the members should run: the stable one if the rollout is or was rolled back. */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public String desiredVersion() {
+        return generation.state().endsWith("_BACK") ? generation.stableVersion() : generation.version();
     }
 
     /** The number of members in a state. */

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state the name of a {@link dev.banyan.overlay.DeploymentState}
  * @param created ISO 8601 in UTC
- * @param subject the remote client that gave the command; null for a local command, and in any response other than a
- *     history or a single deployment's status
+ * @param subject the remote client that gave the command; null for a local command, and in the response to a command
  * @param job the URL or ID of that client's CI job; null whenever {@code subject} is null
  */
 public record GenerationLine(

@@ -1,6 +1,11 @@
 package dev.banyan.server.admin.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +56,36 @@ public record TransferReport(
         boolean rollback,
         @Nullable HookLine hook,
         Savings savings) {
+
+    /** The name of a transfer that supplies a version, as {@code ReceivedDirectories.supplyName} forms it. */
+    private static final Pattern SUPPLY = Pattern.compile("(.+)@[0-9a-f]{9}");
+
+    /** What members fetch by this transfer, such as {@code version of shop} or {@code image app}; null for a send or a download. */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public @Nullable String supplies() {
+        Matcher supply = SUPPLY.matcher(fileName);
+        if (!directory || !supply.matches()) {
+            return null;
+        }
+        String name = supply.group(1);
+        return StoredImages.isRepositoryName(name) ? "image " + StoredImages.readableName(name) : "version of " + name;
+    }
+
+    /** The progress, rounded down: on the source, the average of all recipients, including failed ones. Null if it is undefined. */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public @Nullable Long percent() {
+        if (growing || (receivers != null && receivers.members() == 0)) {
+            return null;
+        }
+        if (receivers == null) {
+            return verifiedBytes >= fileBytes ? 100 : verifiedBytes * 100 / fileBytes;
+        }
+        return receivers.verified() == receivers.members() || fileBytes == 0
+                ? receivers.verified() * 100L / receivers.members()
+                : Math.min(receivers.verifiedBytes() / receivers.members(), fileBytes - 1) * 100 / fileBytes;
+    }
+
     /**
      * Totals over all recipients, including those that joined late.
      *

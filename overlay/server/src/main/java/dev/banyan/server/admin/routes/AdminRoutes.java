@@ -83,7 +83,7 @@ final class AdminRoutes extends PortRoutes {
         }
         Optional<HttpResponse> browserResponse = BrowserAccess.hasUrlToken(http)
                 ? Optional.of(BrowserAccess.invalidUrlToken())
-                : browsers.preflight(http);
+                : browsers.preflight(http).or(() -> ConsoleRoutes.redirectFromRoot(http));
         if (browserResponse.isPresent()) {
             return complete(browserResponse.get());
         }

@@ -18,8 +18,11 @@ import dev.banyan.tree.config.Durations;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.HttpCookie;
+import org.apache.pekko.http.javadsl.model.headers.Location;
 import org.apache.pekko.http.javadsl.model.headers.SameSite;
 import org.apache.pekko.http.javadsl.model.headers.SetCookie;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -35,6 +38,14 @@ final class ConsoleRoutes {
 
     static Route indexPage(LocalRequest request) {
         return FILES.lacksLibraries() ? librariesMissing() : FILES.file("index.html");
+    }
+
+    /** Returns a redirect to the console if a browser requests the path {@code /}. */
+    static Optional<HttpResponse> redirectFromRoot(HttpRequest request) {
+        return request.getHeader("Accept")
+                .filter(accept -> accept.value().startsWith("text/html")
+                        && request.getUri().getPathString().equals("/"))
+                .map(_ -> HttpResponse.create().withStatus(StatusCodes.FOUND).addHeader(Location.create("/console")));
     }
 
     static Route file(ApiRequest request) {

@@ -4,13 +4,12 @@ import static dev.banyan.server.admin.routes.Responses.ok;
 import static dev.banyan.server.admin.routes.Responses.okWhenDone;
 
 import dev.banyan.overlay.DeployOptions;
-import dev.banyan.overlay.DeployedApplication;
 import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.RollbackOptions;
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.deploy.ClientDeployments;
-import dev.banyan.overlay.deploy.Requester;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.server.admin.json.DeploymentEnvironments;
@@ -29,11 +28,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.jspecify.annotations.Nullable;
 
 /** Handles the requests about deployments. */
 final class DeploymentRoutes {
     static final String GENERATION = "generation";
     static final String ENVIRONMENT = "environment";
+    static final String EXPECT = "expect";
 
     /** Starts a command on the deployment named in the URL path. Used by both the admin and the remote port. */
     @FunctionalInterface
@@ -59,11 +60,22 @@ final class DeploymentRoutes {
         }
     }
 
-    static Route list(LocalRequest request) {
-        return okWhenDone(deploymentsFor(request)
+    /** Lists the deployments that the caller may see. */
+    static Route list(ApiRequest request) {
+        ClientDeployments deployments = deploymentsFor(request);
+        return okWhenDone(deployments
                 .list()
                 .thenApply(all -> Map.of(
-                        "deployments", all.stream().map(DeploymentReport::of).toList())));
+                        "deployments",
+                        all.stream()
+                                .filter(status -> request.callerSatisfies(
+                                        caller -> RemoteDeployments.isVisibleTo(caller, status)))
+                                .map(status -> report(deployments, status, null))
+                                .toList())));
+    }
+
+    static Route actions(LocalRequest request) {
+        return okWhenDone(deploymentsFor(request).actions(request.name()));
     }
 
     static Route status(LocalRequest request) {
@@ -79,20 +91,26 @@ final class DeploymentRoutes {
                 .orElseGet(() -> deployments.status(request.name()));
     }
 
-    /** Builds a report with the requesters, the applications and, after a success, the bytes saved. */
-    static CompletionStage<DeploymentReport> detailedReport(ClientDeployments deployments, DeploymentStatus status) {
+    private static DeploymentReport report(
+            ClientDeployments deployments, DeploymentStatus status, @Nullable Savings savings) {
         ClientDeployments inEnvironment = deployments.environment(Environments.displayName(status.environment()));
-        Map<String, Requester> requesters = inEnvironment.requesters(status.plainName());
-        Map<String, DeployedApplication> applications = inEnvironment.applications(status.plainName());
-        DeploymentReport withoutSavings = DeploymentReport.of(status, null, requesters, applications);
+        String name = status.plainName();
+        return DeploymentReport.of(
+                status,
+                savings,
+                inEnvironment.requesters(name),
+                inEnvironment.applications(name),
+                deployments.waves(status));
+    }
+
+    /** Builds a report that, after a success, has the bytes saved. */
+    static CompletionStage<DeploymentReport> detailedReport(ClientDeployments deployments, DeploymentStatus status) {
+        DeploymentReport withoutSavings = report(deployments, status, null);
         if (!status.finished() || status.generation().state() != DeploymentState.SUCCEEDED) {
             return CompletableFuture.completedStage(withoutSavings);
         }
         return OptionalSavings.orElse(
-                deployments
-                        .savings(status)
-                        .thenApply(savings -> DeploymentReport.of(status, savings, requesters, applications)),
-                withoutSavings);
+                deployments.savings(status).thenApply(savings -> report(deployments, status, savings)), withoutSavings);
     }
 
     static Route environments(LocalRequest request) {

@@ -6,6 +6,7 @@ import static dev.banyan.server.admin.routes.Responses.ok;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 
 import dev.banyan.overlay.DeploymentGeneration;
+import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.ClientDeployments;
 import dev.banyan.server.access.Caller;
@@ -13,11 +14,9 @@ import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.access.Permissions;
 import dev.banyan.server.access.Verb;
 import dev.banyan.server.admin.json.DeploymentEnvironments;
-import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.request.PromoteRequest;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.server.Route;
 
@@ -25,19 +24,15 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class RemoteDeployments {
     private RemoteDeployments() {}
 
-    static Route list(RemoteRequest request) {
-        Caller caller = request.caller();
-        return onSuccess(
-                DeploymentRoutes.deploymentsFor(request).list(),
-                all -> ok(Map.of(
-                        "deployments",
-                        all.stream()
-                                .filter(status -> caller.can(Verb.READ, status.plainName())
-                                        && caller.hasEnvironment(status.environment())
-                                        && caller.coversSelector(
-                                                status.generation().selector()))
-                                .map(DeploymentReport::of)
-                                .toList())));
+    static boolean isVisibleTo(Caller caller, DeploymentStatus status) {
+        return caller.can(Verb.READ, status.plainName())
+                && caller.hasEnvironment(status.environment())
+                && caller.coversSelector(status.generation().selector());
+    }
+
+    static Route actions(RemoteRequest request) {
+        ClientDeployments view = verificationView(request).onBehalfOf(request.requester(UnaryOperator.identity()));
+        return onSuccess(view.actions(request.name()), Responses::ok);
     }
 
     static Route status(RemoteRequest request) {

@@ -97,6 +97,10 @@ final class RemoteRoutes extends PortRoutes {
 
     private Route serve(HttpRequest http) {
         peer(http).ifPresent(gate::onRequest);
+        Optional<HttpResponse> redirect = ConsoleRoutes.redirectFromRoot(http);
+        if (redirect.isPresent()) {
+            return complete(redirect.get());
+        }
         RemoteRequest request = match(http);
         ExceptionHandler failureHandler = ExceptionHandler.newBuilder()
                 .matchAny(failure -> auditAndHandleFailure(request, ErrorResponses.unwrap(failure)))

@@ -205,7 +205,7 @@ final class RouteTable {
         get("/v1/deployments")
                 .accepts(ENVIRONMENT)
                 .local(READ_TOKEN, DeploymentRoutes::list)
-                .remote(can(READ).inEnvironmentIfGiven(), RemoteDeployments::list);
+                .remote(can(READ).inEnvironmentIfGiven(), DeploymentRoutes::list);
         get(DEPLOYMENT)
                 .accepts(GENERATION, ENVIRONMENT)
                 .local(READ_TOKEN, DeploymentRoutes::status)
@@ -214,6 +214,10 @@ final class RouteTable {
                 .accepts(ENVIRONMENT)
                 .local(READ_TOKEN, DeploymentRoutes::history)
                 .remote(deployment(READ), RemoteDeployments::history);
+        get(DEPLOYMENT + "/actions")
+                .accepts(ENVIRONMENT)
+                .local(READ_TOKEN, DeploymentRoutes::actions)
+                .remote(deployment(READ), RemoteDeployments::actions);
         get(DEPLOYMENT + "/environments")
                 .local(READ_TOKEN, DeploymentRoutes::environments)
                 .remote(deployment(READ), RemoteDeployments::environments);
@@ -239,10 +243,16 @@ final class RouteTable {
             DeploymentRoutes.Command command,
             RemoteRule rule,
             Function<RemoteRequest, ClientDeployments> remoteView) {
+        DeploymentRoutes.Command conditional = (deployments, request) -> command.start(
+                request.query()
+                        .text(DeploymentRoutes.EXPECT)
+                        .map(deployments::expecting)
+                        .orElse(deployments),
+                request);
         post(DEPLOYMENT + "/" + name)
-                .accepts(ENVIRONMENT)
-                .local(ADMIN_TOKEN, request -> DeploymentRoutes.execute(request, command))
-                .remote(rule, request -> RemoteDeployments.execute(request, remoteView.apply(request), command))
+                .accepts(ENVIRONMENT, DeploymentRoutes.EXPECT)
+                .local(ADMIN_TOKEN, request -> DeploymentRoutes.execute(request, conditional))
+                .remote(rule, request -> RemoteDeployments.execute(request, remoteView.apply(request), conditional))
                 .audited(name);
     }
 

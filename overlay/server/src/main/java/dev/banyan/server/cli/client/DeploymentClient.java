@@ -2,6 +2,7 @@ package dev.banyan.server.cli.client;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentPlan;
+import dev.banyan.overlay.deploy.DeploymentActions;
 import dev.banyan.server.admin.json.DeploymentEnvironments;
 import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
@@ -169,7 +170,21 @@ public final class DeploymentClient {
 
     /** Executes {@code pause}, {@code resume}, {@code rollback}, {@code verify}, {@code repair} or {@code remove}. */
     public DeploymentReport command(String name, String verb, Record request) {
+        return command(name, verb, request, Optional.empty());
+    }
+
+    /** Executes a command that the node refuses if the deployment has changed since {@link #currentState} returned {@code expected}. */
+    public DeploymentReport command(String name, String verb, Record request, Optional<String> expected) {
+        String condition = expected.map(
+                        state -> (environment.isEmpty() ? "?" : "&") + "expect=" + UrlText.segment(state))
+                .orElse("");
         return connection.postDeferred(
-                deploymentPath(name) + "/" + verb + environmentQuery(), request, DeploymentReport.class);
+                deploymentPath(name) + "/" + verb + environmentQuery() + condition, request, DeploymentReport.class);
+    }
+
+    /** Identifies the state of a deployment; empty for any error response, as from a node too old for conditional commands. */
+    public Optional<String> currentState(String name) {
+        return getIfOk(deploymentPath(name) + "/actions" + environmentQuery(), DeploymentActions.class)
+                .map(DeploymentActions::expect);
     }
 }

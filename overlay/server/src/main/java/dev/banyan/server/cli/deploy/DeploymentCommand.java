@@ -335,7 +335,9 @@ public final class DeploymentCommand {
                             description = "Also delete the name and its versions on the targets. Shared paths remain.")
                     boolean deleteFiles,
             @Mixin Confirmation confirmation) {
+        Optional<String> shown = Optional.empty();
         if (deleteFiles && confirmation.isNeeded(console)) {
+            shown = client().currentState(deployment);
             DeploymentReport report = client().status(deployment);
             confirmation.require(
                     console,
@@ -344,7 +346,8 @@ public final class DeploymentCommand {
                                     ? ""
                                     : ", on " + DeploymentText.formatNames(report.members())));
         }
-        DeploymentReport removed = client().command(deployment, "remove", new RemoveDeploymentRequest(deleteFiles));
+        DeploymentReport removed =
+                client().command(deployment, "remove", new RemoveDeploymentRequest(deleteFiles), shown);
         String selector = removed.generation().selector();
         if (deleteFiles && !selector.isEmpty()) {
             console.note("banyan: the files are deleted where " + selector

@@ -14,7 +14,6 @@ import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.cli.text.Table;
 import dev.banyan.server.cli.transfer.SavingsText;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,16 +28,11 @@ final class DeploymentText {
     private static final int NAMES_MAX = 5;
     private static final int NOTE_LINES_MAX = 3;
     private static final int WAVES_MAX = 8;
-    private static final String UNHEALTHY = "unhealthy";
 
     private DeploymentText() {}
 
     static String displayName(String enumName) {
         return enumName.toLowerCase(Locale.ROOT).replace('_', ' ');
-    }
-
-    private static String displayName(MemberState state) {
-        return state == MemberState.WAITING ? "waiting for content" : displayName(state.name());
     }
 
     static String shortVersion(String id) {
@@ -56,29 +50,10 @@ final class DeploymentText {
                 + (report.environment().isEmpty() ? "" : " --environment " + report.environment());
     }
 
-    private static String displayName(Member member) {
-        return member.unhealthy() ? UNHEALTHY : displayName(member.state());
-    }
-
-    /** Maps the display name of each state to its number of members, in the order of the states. Omits states without members. */
-    private static Map<String, Integer> countsByState(DeploymentReport report) {
-        int unhealthy =
-                (int) report.members().stream().filter(Member::unhealthy).count();
-        Map<String, Integer> counts = new LinkedHashMap<>();
-        for (MemberState state : MemberState.values()) {
-            if (state == MemberState.FAILED) {
-                counts.put(UNHEALTHY, unhealthy);
-            }
-            counts.put(displayName(state), report.count(state) - (state == MemberState.FAILED ? unhealthy : 0));
-        }
-        counts.values().removeIf(count -> count == 0);
-        return counts;
-    }
-
     /** Returns lines naming the members that count as current although they run their own stable version, not the desired one. */
     static List<String> otherVersionNotes(DeploymentReport report) {
         return report.membersIn(MemberState.CURRENT).stream()
-                .filter(member -> !shortVersion(member.version()).equals(desiredVersion(report.generation())))
+                .filter(member -> !shortVersion(member.version()).equals(shortVersion(report.desiredVersion())))
                 .collect(Collectors.groupingBy(Member::version, TreeMap::new, Collectors.toList()))
                 .entrySet()
                 .stream()
@@ -112,7 +87,7 @@ final class DeploymentText {
 
     /** The number of members in each state, such as "3 current, 1 offline". */
     static String tally(DeploymentReport report) {
-        return countsByState(report).entrySet().stream()
+        return report.conditions().entrySet().stream()
                 .map(count -> count.getValue() + " " + count.getKey())
                 .collect(Collectors.joining(", "));
     }
@@ -123,16 +98,10 @@ final class DeploymentText {
                 + (tally(report).isEmpty() ? "" : "; " + tally(report));
     }
 
-    /** The short ID of the version that the members should run: the stable one if the rollout is or was rolled back. */
-    private static String desiredVersion(GenerationLine generation) {
-        boolean isReverted = generation.state().endsWith("_BACK");
-        return shortVersion(isReverted ? generation.stableVersion() : generation.version());
-    }
-
     static Table table(List<DeploymentReport> reports) {
         List<String> stateColumns = new ArrayList<>(List.of("current", "staged", "failed", "drifted", "offline"));
-        if (reports.stream().anyMatch(report -> countsByState(report).containsKey(UNHEALTHY))) {
-            stateColumns.add(UNHEALTHY);
+        if (reports.stream().anyMatch(report -> report.conditions().containsKey(DeploymentReport.UNHEALTHY))) {
+            stateColumns.add(DeploymentReport.UNHEALTHY);
         }
         Table table = new Table().name("name").text("version", 0).text("state", 0);
         stateColumns.forEach(state -> table.number(state, 0));
@@ -140,9 +109,9 @@ final class DeploymentText {
         for (DeploymentReport report : reports) {
             List<String> row = new ArrayList<>(List.of(
                     title(report),
-                    desiredVersion(report.generation()),
+                    shortVersion(report.desiredVersion()),
                     displayName(report.generation().state())));
-            Map<String, Integer> counts = countsByState(report);
+            Map<String, Integer> counts = report.conditions();
             stateColumns.forEach(state -> row.add(String.valueOf(Objects.requireNonNullElse(counts.remove(state), 0))));
             int others = counts.values().stream().mapToInt(Integer::intValue).sum();
             row.add(others == 0 ? "" : String.valueOf(others));
@@ -164,10 +133,10 @@ final class DeploymentText {
                         : displayName(generation.state()) + (report.reason().isEmpty() ? "" : ": " + report.reason())));
         rows.add(List.of(
                 "version",
-                desiredVersion(generation)
+                shortVersion(report.desiredVersion())
                         + (generation.stableVersion().isEmpty()
                                         || shortVersion(generation.stableVersion())
-                                                .equals(desiredVersion(generation))
+                                                .equals(shortVersion(report.desiredVersion()))
                                 ? ""
                                 : " (stable: " + shortVersion(generation.stableVersion()) + ")")));
         rows.add(List.of(
@@ -186,9 +155,9 @@ final class DeploymentText {
         SavingsText.of(report.savings()).ifPresent(text -> rows.add(List.of("transfer", text)));
         rows.add(List.of("where", generation.selector()));
         rows.add(List.of("waves", report.wave() == 0 ? "" : describeWaves(report)));
-        countsByState(report).forEach((state, count) -> {
+        report.conditions().forEach((state, count) -> {
             List<Member> members = report.members().stream()
-                    .filter(member -> displayName(member).equals(state))
+                    .filter(member -> member.condition().equals(state))
                     .toList();
             rows.add(List.of(state, count + (members.isEmpty() ? "" : ": " + formatNames(members))));
         });

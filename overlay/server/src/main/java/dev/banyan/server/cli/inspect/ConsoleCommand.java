@@ -19,8 +19,7 @@ import picocli.CommandLine.Option;
             "Open the node's web console.",
             "Prints a single-use URL and, on a desktop, opens it in a browser. The browser session lasts"
                     + " 12 hours or until the node stops.",
-            "The console shows the tree, transfers, topics, state and the event log. It can also change"
-                    + " limits and send files."
+            "The console shows what runs on each member, and the deployments, images, transfers, tree, topics and events. It can also control rollouts, change limits and send files."
         },
         footer = {"banyan console", "banyan console --read-only --no-browser"})
 public final class ConsoleCommand implements Runnable {

@@ -41,7 +41,7 @@ public final class TopicCommand {
             name = "list",
             description = {
                 "List topics, stored copies and durable subscribers.",
-                "Shows the topics in use that this node knows, the nodes that store topics (banyan.topic.durable), and what each of them has. The lag of a durable subscriber is the number of messages that it has not processed; + marks a lag that may be higher."
+                "Shows the topics in use in the group, the nodes that store topics (banyan.topic.durable), and what each of them has. The lag of a durable subscriber is the number of messages that it has not processed; + marks a lag that may be higher."
             },
             footer = {"banyan topic list"})
     void list(@Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {

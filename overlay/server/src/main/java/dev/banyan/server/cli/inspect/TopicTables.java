@@ -19,10 +19,20 @@ final class TopicTables {
 
     void printAll(List<TopicReport> topics, DurableReport durable) {
         printIfNotEmpty(
-                new Table().name("topic").number("publishers", 1).number("subscribers", 1),
+                new Table()
+                        .name("topic")
+                        .number("publishers", 1)
+                        .number("subscribers", 1)
+                        .number("messages", 2),
                 topics,
                 topic -> List.of(
-                        topic.topic(), String.valueOf(topic.publishers()), String.valueOf(topic.subscribers())));
+                        topic.topic(),
+                        String.valueOf(topic.publishers()),
+                        String.valueOf(topic.subscribers()),
+                        String.valueOf(topic.messages())));
+        if (!topics.stream().allMatch(TopicReport::wholeGroup)) {
+            console.note("the root has not reported its topics, so the figures may cover only a part of the group");
+        }
         printIfNotEmpty(
                 new Table().name("store").name("patterns").name("state"),
                 durable.stores(),

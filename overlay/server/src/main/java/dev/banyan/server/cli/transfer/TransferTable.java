@@ -42,7 +42,7 @@ final class TransferTable {
                     t.id(),
                     t.directory() ? t.fileName() + "/" : t.fileName(),
                     state(t),
-                    progress(t),
+                    t.percent() == null ? "-" : t.percent() + " %",
                     verifiedCount(t),
                     size(t),
                     Format.bytes(t.bytesReceived()),
@@ -119,25 +119,6 @@ final class TransferTable {
     /** Formats the size, with a plus sign if the content is still growing. Returns "rollback" for a rollback. */
     static String size(TransferReport transfer) {
         return transfer.rollback() ? "rollback" : Format.bytes(transfer.fileBytes()) + (transfer.growing() ? "+" : "");
-    }
-
-    /** On the source, returns the average progress of all recipients; on any other node, the progress of that node. */
-    private static String progress(TransferReport transfer) {
-        if (transfer.growing()) {
-            return "-";
-        }
-        TransferReport.Receivers receivers = transfer.receivers();
-        if (receivers == null) {
-            return Format.progress(transfer.verifiedBytes(), transfer.fileBytes());
-        }
-        if (receivers.members() == 0) {
-            return "-";
-        }
-        if (receivers.verified() == receivers.members() || transfer.fileBytes() == 0) {
-            return Format.progress(receivers.verified(), receivers.members());
-        }
-        long averageBytes = receivers.verifiedBytes() / receivers.members();
-        return Format.progress(Math.min(averageBytes, transfer.fileBytes() - 1), transfer.fileBytes());
     }
 
     private static String verifiedCount(TransferReport transfer) {

@@ -26,7 +26,7 @@ export class Traffic {
         this.when = h("span");
         this.node = h("span");
         element.append(h("p", {}, this.node, " sends ", this.sends, " and receives ", this.takes, this.when));
-        new ResizeObserver(() => this.#plot?.setSize({ width: element.clientWidth, height: HEIGHT })).observe(element);
+        new ResizeObserver(() => this.#plot?.setSize({ width: this.#width(), height: HEIGHT })).observe(element);
         dark.addEventListener("change", () => this.#begin());
     }
 
@@ -57,6 +57,11 @@ export class Traffic {
         say(this.when, pointed == null ? "" : ` at ${format.time(this.#seconds[i] * 1000)}`);
     }
 
+    /** A hidden element has no width, which would leave the plot a negative one beside its axis. */
+    #width() {
+        return Math.max(2 * AXIS, this.element.clientWidth);
+    }
+
     /** Of time that is shown. */
     #span() {
         const last = this.#seconds.at(-1) ?? Date.now() / 1000;
@@ -71,7 +76,7 @@ export class Traffic {
         const line = (stroke) => ({ stroke, width: 1.5, points: { show: false } });
         this.#plot = new uPlot(
             {
-                width: this.element.clientWidth,
+                width: this.#width(),
                 height: HEIGHT,
                 padding: [8, 16, 0, 0],
                 cursor: { y: false, drag: { x: false }, points: { size: 5 } },

@@ -1,5 +1,7 @@
 // Elements of the page. Whatever comes from a node is put in as text, never as markup.
 
+export const at = (id) => document.getElementById(id);
+
 /** An element with properties and children; a child may be a text, an element or null. */
 export function h(tag, properties = {}, ...children) {
     const element = document.createElement(tag);
@@ -54,7 +56,7 @@ export class Table {
         this.body = h("tbody");
         this.element = h(
             "table",
-            {},
+            { hidden: true },
             h("thead", {}, h("tr", {}, headings.map(([text, className]) => h("th", { className: className ?? "", scope: "col" }, text)))),
             this.body,
         );

@@ -44,7 +44,17 @@ export function count(number, one, many) {
     return `${number.toLocaleString("en")} ${number === 1 ? one : many}`;
 }
 
-/** By the clock on the wall, with the date unless it is today. */
+const VERSION_DIGITS = 12;
+
+export function version(id) {
+    return id.slice(0, VERSION_DIGITS) || "none";
+}
+
+/** A constant of the API, such as ROLLING_OUT, in words. */
+export function word(constant) {
+    return constant.toLowerCase().replaceAll("_", " ");
+}
+
 /** Orders names so that web-2 precedes web-10. */
 export const compareNames = new Intl.Collator("en", { numeric: true }).compare;
 
@@ -56,6 +66,7 @@ export function names(all) {
     return all.slice(0, NAMES_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
+/** By the clock on the wall, with the date unless it is today. */
 export function time(instant) {
     const at = new Date(instant);
     if (Number.isNaN(at.getTime())) return instant;

@@ -55,6 +55,18 @@ export class Group {
         this.#spread();
     }
 
+    /** The names of all members, including those that do not respond. */
+    names() {
+        return [...this.members.keys(), ...this.silent, ...this.lost.map((member) => member.name)];
+    }
+
+    /** Why a member is missing from the tree; empty if it is not. */
+    absence(name) {
+        if (this.lost.some((member) => member.name === name)) return "unreachable";
+        if (this.silent.includes(name)) return "not responding";
+        return this.members.has(name) ? "" : "not in the group";
+    }
+
     /** @param files running transfers with their members, as /v1/transfers/ID/members tells of those that this node sends */
     files(files, atMillis) {
         const former = this.#progress;

@@ -1,10 +1,15 @@
 // Asks the node. Every request has the key by which the node knows its own page.
 
 const KEY = "banyan-console";
+export const UNAUTHORIZED = 401;
 
 /** Unlike the cookie, it stays with the node's port. */
 const key = () => localStorage.getItem(KEY) ?? "none";
 const headers = () => ({ "Banyan-Console": key() });
+
+/** Longer than the node's slowest survey of its members. */
+const ASK_MILLIS = 30_000;
+const ORDER_MILLIS = 60_000;
 
 /** The node refuses; the message is its sentence. */
 export class Refused extends Error {
@@ -14,23 +19,27 @@ export class Refused extends Error {
     }
 }
 
-async function answer(path, options) {
-    const response = await fetch(path, { ...options, credentials: "same-origin", cache: "no-store" });
-    const body = await response.json();
-    if (!response.ok) throw new Refused(response.status, body.error);
+async function answer(path, options, timeoutMillis, silence) {
+    let response;
+    let body;
+    try {
+        response = await fetch(path, { ...options, credentials: "same-origin", cache: "no-store", signal: AbortSignal.timeout(timeoutMillis) });
+        body = await response.json();
+    } catch (cause) {
+        throw new Error(silence, { cause });
+    }
+    // A slow request has sent its status before it fails; its body then has only the error.
+    if (!response.ok || Object.keys(body).join() === "error") throw new Refused(response.status, body.error);
     return body;
 }
 
-export function ask(path) {
-    return answer(path, { headers: headers() });
+export function ask(path, timeoutMillis = ASK_MILLIS) {
+    return answer(path, { headers: headers() }, timeoutMillis, "the node does not respond");
 }
 
 export function order(path, body = {}) {
-    return answer(path, {
-        method: "POST",
-        headers: { ...headers(), "Content-Type": "application/json" },
-        body: JSON.stringify(body),
-    });
+    const options = { method: "POST", headers: { ...headers(), "Content-Type": "application/json" }, body: JSON.stringify(body) };
+    return answer(path, options, ORDER_MILLIS, "the node did not respond, so the outcome is unknown");
 }
 
 /** Begins a session with the code of "banyan console". */
@@ -40,33 +49,29 @@ export async function signIn(code) {
     return session;
 }
 
+/** Returns the session that this browser has begun earlier; null if it has none. */
+export async function resumeSession() {
+    if (localStorage.getItem(KEY) === null) return null;
+    try {
+        return await ask("/console/session");
+    } catch (error) {
+        if (error.status === UNAUTHORIZED) return null;
+        throw error;
+    }
+}
+
+export async function signOut() {
+    await order("/console/session/end");
+    localStorage.removeItem(KEY);
+}
+
+/** A browser has one cookie for the node, so a login or logout in another tab also applies to this one. */
+export function onSessionReplaced(listener) {
+    addEventListener("storage", (event) => event.key === KEY && listener());
+}
+
 export function connect(path) {
     const url = new URL(path, location.href);
     url.protocol = url.protocol.replace("http", "ws");
     return new WebSocket(url, ["banyan-console", key()]);
-}
-
-/**
- * Asks again and again while somebody looks at the page.
- *
- * @param ask returns a promise
- * @param everyMillis returns the time until the next question
- */
-export function repeat(ask, everyMillis) {
-    let timer = 0;
-    let running = false;
-    const next = async () => {
-        clearTimeout(timer);
-        if (running || document.hidden) return;
-        running = true;
-        try {
-            await ask();
-        } finally {
-            running = false;
-            timer = setTimeout(next, everyMillis());
-        }
-    };
-    document.addEventListener("visibilitychange", next);
-    next();
-    return next;
 }

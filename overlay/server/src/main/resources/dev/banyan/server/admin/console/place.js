@@ -3,6 +3,7 @@
 import { h, say, Table } from "./dom.js";
 import * as format from "./format.js";
 import { ask } from "./node.js";
+import { Feed } from "./poll.js";
 import { because } from "./words.js";
 
 /** A round trip of 0 is not known. */
@@ -21,63 +22,71 @@ function reachabilityFacts(reachability) {
 }
 
 export class PlaceView {
-    title = "Node";
+    title = "Tree";
+    hasMap = true;
     #name = null;
-    #group = null;
+    #why = new Feed(() => this.#load());
 
-    constructor() {
+    constructor(map) {
+        this.map = map;
+        this.feeds = [this.#why, ...map.feeds];
         this.heading = h("h2");
         this.place = h("p", { className: "lead" });
         this.reason = h("p", { className: "reason" });
         this.facts = h("dl");
-        this.options = new Table([["candidate"], ["round trip", "figure"], ["from root", "figure"], ["cost", "figure"], [""]]);
-        this.hint = h("p", { className: "quiet" }, "Select a node in the tree to see why it chose its parent.");
+        this.options = new Table([["candidate"], ["round trip then", "figure"], ["from root", "figure"], ["cost", "figure"], [""]]);
+        this.hint = h("p", { className: "quiet" }, "Select a member in the tree to see why it chose its parent.");
         this.about = h("div", { hidden: true }, this.heading, this.place, this.reason, this.options.element, this.facts);
         this.element = h("div", {}, this.hint, this.about);
         this.options.element.hidden = true;
     }
 
-    /** @param name null for nobody */
-    show(name) {
-        if (name !== this.#name) {
-            say(this.place, "");
-            say(this.reason, "");
-            this.options.rows([], String, () => []);
-        }
+    open(parameters) {
+        const name = parameters.get("member");
+        if (name !== this.#name) this.#clear();
         this.#name = name;
         this.hint.hidden = name !== null;
         this.about.hidden = name === null;
-        this.tree(this.#group);
+        this.map.select(name);
     }
 
-    tree(group) {
-        this.#group = group;
+    #clear() {
+        say(this.place, "");
+        say(this.reason, "");
+        this.options.rows([], String, () => []);
+    }
+
+    render() {
         const name = this.#name;
-        if (!group || name === null) return;
+        const { group } = this.map;
+        if (name === null || !this.map.feed.value) return;
         say(this.heading, name);
         const member = group.members.get(name);
+        if (!member) this.#clear();
         const facts = member
             ? [
                   ...(member.role ? [["role", member.role]] : []),
                   ...reachabilityFacts(member.reachability),
                   ["children", `${member.children.length} of ${member.fanOut}`],
                   ["received from parent", member.parent === null ? "–" : format.bytes(member.sentDown ?? 0)],
-                  ["round trip to parent", member.parent === null ? "–" : format.millis(member.rttMillis)],
+                  ["round trip to parent now", member.parent === null ? "–" : format.millis(member.rttMillis)],
               ]
-            : [["state", group.silent.includes(name) ? "not responding" : "not in the group"]];
+            : [["state", group.absence(name)]];
         this.facts.replaceChildren(...facts.flatMap(([what, value]) => [h("dt", {}, what), h("dd", {}, value)]));
     }
 
     /** Asks the member itself. */
-    async poll() {
+    async #load() {
         const name = this.#name;
-        if (name === null) return;
+        if (name === null || (this.map.feed.value && this.map.group.absence(name))) return;
         let change;
         try {
             ({ change } = await ask(`/v1/members/${encodeURIComponent(name)}/why`));
         } catch (error) {
             if (error.status !== 404 && error.status !== 409) throw error;
-            if (name === this.#name) say(this.reason, error.message);
+            if (name !== this.#name) return;
+            this.#clear();
+            say(this.reason, error.message);
             return;
         }
         if (name !== this.#name) return;

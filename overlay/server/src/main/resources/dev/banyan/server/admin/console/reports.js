@@ -2,27 +2,28 @@
 
 import { h, list, say, Table } from "./dom.js";
 import * as format from "./format.js";
-import { ask, order } from "./node.js";
+import { limitForm } from "./limit.js";
+import { ask } from "./node.js";
+import { Feed, surveyMillis } from "./poll.js";
 import { because, happened } from "./words.js";
 
 const JOURNAL_LINES = 200;
-/** The report on durable topics queries every member. */
-const DURABLE_MILLIS = 5000;
 
 export class TopicsView {
     title = "Topics";
-    none = h("p", { className: "quiet" }, "No topics.");
+    none = h("p", { className: "quiet", hidden: true }, "No topics.");
     table = new Table([["topic"], ["publishers", "figure"], ["subscribers", "figure"], ["messages", "figure"], ["backlog", "figure"]]);
     slow = new Table([["slow member"], ["topic"], ["", "figure"]]);
     stores = new Table([["store"], ["patterns"], ["state"]]);
     copies = new Table([["stored topic"], ["store"], ["messages", "figure"], ["size", "figure"]]);
     names = new Table([["durable name"], ["node"], ["topic"], ["state"], ["lag", "figure"]]);
     incomplete = h("p", { className: "quiet" });
-    element = h("div", {}, this.none, [this.table, this.slow, this.stores, this.copies, this.names].map((table) => table.element), this.incomplete);
-    #durableAt = -Infinity;
+    partial = h("p", { className: "warn", hidden: true }, "The root has not reported its topics, so the figures may cover only a part of the group.");
+    element = h("div", {}, this.none, this.partial, [this.table, this.slow, this.stores, this.copies, this.names].map((table) => table.element), this.incomplete);
+    feeds = [new Feed(() => this.#load()), new Feed(async () => this.#showDurable(await ask("/v1/durable")), surveyMillis)];
 
-    constructor() {
-        this.#showDurable({ stores: [], topics: [], subscribers: [], incomplete: [] });
+    render() {
+        this.none.hidden = !this.table.element.hidden || !this.copies.element.hidden || this.feeds.some((feed) => feed.updatedAt === null);
     }
 
     #showDurable({ stores, topics, subscribers, incomplete }) {
@@ -47,7 +48,7 @@ export class TopicsView {
         say(this.incomplete, incomplete.length ? `Entries may be missing for ${format.names(incomplete)}.` : "");
     }
 
-    async poll() {
+    async #load() {
         const [{ topics }, { slow }] = await Promise.all([ask("/v1/topics"), ask("/v1/status")]);
         this.table.rows(topics, (t) => t.topic, (t) => [
             [t.topic, "name"],
@@ -61,35 +62,36 @@ export class TopicsView {
             [s.topic, "name"],
             [format.count(s.count, "time", "times"), "figure"],
         ]);
-        if (performance.now() - this.#durableAt >= DURABLE_MILLIS) {
-            this.#durableAt = performance.now();
-            this.#showDurable(await ask("/v1/durable"));
-        }
-        this.none.hidden = topics.length > 0 || !this.copies.element.hidden;
+        this.partial.hidden = topics.every((topic) => topic.wholeGroup);
     }
 }
 
 export class StateView {
     title = "State";
-    none = h("p", { className: "quiet" }, "No state tables.");
-    choice = h("select", { ariaLabel: "Table" });
+    none = h("p", { className: "quiet", hidden: true }, "No state tables.");
+    choice = h("select", { ariaLabel: "Table", hidden: true });
     table = new Table([["member"], ["value"], ["written", "figure"]]);
     element = h("div", {}, this.none, this.choice, this.table.element);
+    feeds = [new Feed(() => this.#load())];
+    #chosen = null;
 
-    constructor(report) {
-        this.choice.addEventListener("change", () => report(this.poll()));
+    constructor() {
+        this.choice.addEventListener("change", () => (location.hash = `/state?${new URLSearchParams({ table: this.choice.value })}`));
     }
 
-    async poll() {
+    open(parameters) {
+        this.#chosen = parameters.get("table");
+    }
+
+    async #load() {
         const { tables } = await ask("/v1/state");
         this.none.hidden = tables.length > 0;
         this.choice.hidden = tables.length === 0;
-        const chosen = this.choice.value;
         list(this.choice, tables, String, (name) => h("option", { value: name }, name), () => {});
-        this.choice.value = tables.includes(chosen) ? chosen : (tables[0] ?? "");
+        this.choice.value = tables.includes(this.#chosen) ? this.#chosen : (tables[0] ?? "");
         const { values } = this.choice.value ? await ask(`/v1/state/${encodeURIComponent(this.choice.value)}`) : { values: [] };
         this.table.rows(values, (v) => v.member, (v) => [
-            [v.member, v.alive ? "name" : "name quiet"],
+            [v.alive ? v.member : `${v.member} (unreachable)`, v.alive ? "name" : "name quiet"],
             [v.value ?? v.base64, "value"],
             [format.time(v.written), "figure"],
         ]);
@@ -98,11 +100,12 @@ export class StateView {
 
 export class JournalView {
     title = "Events";
-    none = h("p", { className: "quiet" }, "No events yet.");
+    none = h("p", { className: "quiet", hidden: true }, "No events yet.");
     lines = h("ol", { className: "journal" });
     element = h("div", {}, this.none, this.lines);
+    feeds = [new Feed(() => this.#load())];
 
-    async poll() {
+    async #load() {
         const { entries } = await ask(`/v1/journal?limit=${JOURNAL_LINES}`);
         this.none.hidden = entries.length > 0;
         const seen = new Map();
@@ -117,7 +120,7 @@ export class JournalView {
                 "li",
                 {},
                 h("time", { dateTime: entry.at }, format.time(entry.at)),
-                h("span", {}, happened(entry), why ? h("span", { className: "quiet" }, ` ${why}`) : null),
+                h("div", {}, h("p", {}, happened(entry)), why ? h("p", { className: "quiet" }, why) : null),
             );
         };
         list(this.lines, keyed.reverse(), (line) => line.key, create, () => {});
@@ -133,39 +136,23 @@ const LIMITS = [
 
 export class LimitsView {
     title = "Limits";
-    error = h("p", { className: "bad", role: "alert" });
-    element = h("div");
+    element = h("div", { className: "limits" });
+    feeds = [new Feed(() => this.#load())];
 
     constructor(readOnly) {
         this.rows = LIMITS.map(([name, field, text]) => {
             const now = h("output");
-            const input = h("input", { name, placeholder: "40mbit, 0 for none", ariaLabel: `${text}: new limit`, autocomplete: "off", required: true });
-            const form = h("form", { className: "limit" }, h("span", {}, text), now);
-            if (!readOnly) form.append(input, h("button", {}, "Set"));
-            form.addEventListener("submit", async (event) => {
-                event.preventDefault();
-                say(this.error, "");
-                try {
-                    this.#show(await order("/v1/limits", { [name]: input.value.trim() }));
-                    input.value = "";
-                } catch (error) {
-                    say(this.error, error.message);
-                }
-            });
-            return { field, now, form };
+            const form = readOnly ? null : limitForm(`this node (${text.toLowerCase()})`, "/v1/limits", name);
+            return { field, now, row: h("div", { className: "limit" }, h("span", {}, text), now, form) };
         });
         this.element.append(
             h("p", { className: "quiet" }, "Bandwidth limits for this node's transfers. Changes last until it restarts; the configuration sets the initial values."),
-            ...this.rows.map((row) => row.form),
-            this.error,
+            ...this.rows.map(({ row }) => row),
         );
     }
 
-    async poll() {
-        this.#show(await ask("/v1/limits"));
-    }
-
-    #show(limits) {
+    async #load() {
+        const limits = await ask("/v1/limits");
         for (const { field, now } of this.rows) say(now, limits[field] ? format.bitRate(limits[field]) : "no limit");
     }
 }

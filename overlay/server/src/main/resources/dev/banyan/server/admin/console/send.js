@@ -1,16 +1,20 @@
 // Sends a file that is dropped on the page or chosen: over a WebSocket, in parts, no faster than the node takes them.
 
-import { h, say } from "./dom.js";
+import { at, h, say } from "./dom.js";
 import * as format from "./format.js";
-import { connect } from "./node.js";
+import { ask, connect } from "./node.js";
+import { confirm, showResult } from "./prompt.js";
+import { refreshAll } from "./poll.js";
 
 const PART_BYTES = 1 << 18;
 const WAITING_BYTES_MAX = 4 << 20;
 const LOOK_MILLIS = 15;
+const FORBIDDEN = 403;
 
 /** @param progress gets the bytes that have left @return the node's report when all of it is there */
-export async function send(file, progress) {
-    const socket = connect(`/v1/send?name=${encodeURIComponent(file.name)}`);
+async function send(file, progress) {
+    const path = `/v1/send?name=${encodeURIComponent(file.name)}`;
+    const socket = connect(path);
     let open = true;
     const answer = new Promise((resolve, reject) => {
         socket.onmessage = ({ data }) => {
@@ -25,11 +29,21 @@ export async function send(file, progress) {
     });
     // It may fail before anybody waits for it.
     answer.catch(() => {});
-    await Promise.race([new Promise((resolve) => (socket.onopen = resolve)), answer]);
-    for (let at = 0; at < file.size && open; at += PART_BYTES) {
-        socket.send(await file.slice(at, at + PART_BYTES).arrayBuffer());
+    try {
+        await Promise.race([new Promise((resolve) => (socket.onopen = resolve)), answer]);
+    } catch (error) {
+        // A browser hides why a WebSocket was refused. A plain request gets the same refusal, with its reason.
+        await ask(path).catch((refusal) => Promise.reject(refusal.status === FORBIDDEN ? refusal : error));
+        throw error;
+    }
+    for (let offset = 0; offset < file.size && open; offset += PART_BYTES) {
+        const part = await file.slice(offset, offset + PART_BYTES).arrayBuffer().catch(() => {
+            socket.close();
+            throw new Error("the browser cannot read it");
+        });
+        socket.send(part);
         while (open && socket.bufferedAmount > WAITING_BYTES_MAX) await new Promise((resolve) => setTimeout(resolve, LOOK_MILLIS));
-        progress(at + PART_BYTES - socket.bufferedAmount);
+        progress(offset + PART_BYTES - socket.bufferedAmount);
     }
     if (open) socket.send(JSON.stringify({ end: true }));
     return answer;
@@ -37,11 +51,14 @@ export async function send(file, progress) {
 
 /** Where a file is dropped or chosen, and how far those are that go to the node. */
 export class Sender {
-    constructor(curtain, onSent) {
-        this.onSent = onSent;
+    /** @param recipients says who gets a file */
+    constructor(recipients) {
+        this.recipients = recipients;
+        const curtain = at("drop");
+        say(curtain.firstElementChild, `Drop to send to ${recipients}`);
         const input = h("input", { type: "file", multiple: true });
         input.addEventListener("change", () => {
-            this.#all(input.files);
+            this.#all([...input.files]);
             input.value = "";
         });
         this.state = h("p", { className: "quiet", role: "status" });
@@ -49,7 +66,7 @@ export class Sender {
             "div",
             { className: "send" },
             h("label", {}, input, "Send a file"),
-            h("span", { className: "quiet" }, "or drop it anywhere on this page"),
+            h("span", { className: "quiet" }, `to ${recipients}, or drop it anywhere on this page`),
             this.state,
         );
         const hasFile = (event) => event.dataTransfer?.types.includes("Files");
@@ -64,22 +81,26 @@ export class Sender {
             curtain.hidden = true;
             if (hasFile(event)) {
                 event.preventDefault();
-                this.#all(event.dataTransfer.files);
+                const folders = [...event.dataTransfer.items].map((item) => item.webkitGetAsEntry()).filter((entry) => entry?.isDirectory);
+                for (const { name } of folders) showResult(`send ${name}`, `${name} was not sent: it is a folder; use 'banyan send' for directories.`, true);
+                this.#all([...event.dataTransfer.files].filter((file) => !folders.some(({ name }) => name === file.name)));
             }
         });
     }
 
     async #all(files) {
-        for (const file of [...files]) {
+        if (files.length === 0) return;
+        const question = `Send ${format.names(files.map((file) => file.name))} to ${this.recipients}?`;
+        if (!(await confirm({ question, consequence: "The node that serves this page keeps no copy.", label: "Send" }))) return;
+        for (const file of files) {
             try {
-                await send(file, (sent) =>
-                    say(this.state, `${file.name}: ${format.share(Math.max(0, sent), file.size)} of ${format.bytes(file.size)} uploaded`),
-                );
-                say(this.state, "");
+                await send(file, (sent) => say(this.state, `${file.name}: ${format.share(Math.max(0, sent), file.size)} of ${format.bytes(file.size)} uploaded`));
+                showResult(`send ${file.name}`, `${file.name} was uploaded. Transfers shows its delivery.`, false);
             } catch (error) {
-                say(this.state, `${file.name} was not sent: ${error.message}`);
+                showResult(`send ${file.name}`, `${file.name} was not sent: ${error.message}`, true);
             }
-            this.onSent();
+            say(this.state, "");
+            refreshAll();
         }
     }
 }

@@ -1,37 +1,42 @@
 // The disk usage of this node or of all members.
 
-import { h, say, Table } from "./dom.js";
+import { h, Table } from "./dom.js";
 import * as format from "./format.js";
 import { ask } from "./node.js";
+import { Feed } from "./poll.js";
 
 /** Each report walks all stored files. */
 const USAGE_MILLIS = 30000;
 
 export class StorageView {
     title = "Storage";
+    #showsAll = false;
     all = h("input", { type: "checkbox", id: "storage-all" });
     members = new Table([["member"], ["used", "figure"], ["free", "figure"], [""]]);
     entries = new Table([["kind"], ["name"], ["size", "figure"], ["evictable", "figure"]]);
-    unreported = h("p", { className: "quiet" });
-    element = h("div", {}, h("p", {}, h("label", {}, this.all, " All members")), this.members.element, this.entries.element, this.unreported);
-    #askedAt = -Infinity;
+    element = h("div", {}, h("p", { className: "tools" }, h("label", {}, this.all, " All members")), this.members.element, this.entries.element);
+    feeds = [new Feed(() => this.#load(), () => USAGE_MILLIS)];
 
-    constructor(report) {
-        this.#show({ members: {}, unreported: [] });
-        this.all.addEventListener("change", () => {
-            this.#askedAt = -Infinity;
-            report(this.poll());
-        });
+    constructor() {
+        this.all.addEventListener("change", () => (location.hash = this.all.checked ? "/storage?all" : "/storage"));
+    }
+
+    open(parameters) {
+        if (this.#showsAll !== parameters.has("all")) this.#show({ members: {}, unreported: [] });
+        this.#showsAll = this.all.checked = parameters.has("all");
     }
 
     #show({ members, unreported }) {
         const free = (usage) => Math.min(...usage.disks.map((disk) => disk.freeBytes));
         const fullestFirst = Object.entries(members).sort(([, one], [, other]) => free(one) - free(other));
-        this.members.rows(fullestFirst, ([name]) => name, ([name, usage]) => [
-            [name, "name"],
+        const figures = (usage) => [
             [format.bytes(usage.bytes), "figure"],
             [usage.disks.length ? format.bytes(free(usage)) : "–", "figure"],
-            usage.disks.some((disk) => disk.freeBytes < disk.reserveBytes) ? "full" : "",
+            [usage.disks.some((disk) => disk.freeBytes < disk.reserveBytes) ? "full" : "", "bad"],
+        ];
+        this.members.rows([...unreported.map((name) => [name]), ...fullestFirst], ([name]) => name, ([name, usage]) => [
+            [name, "name"],
+            ...(usage ? figures(usage) : [["–", "figure"], ["–", "figure"], ["unreachable", "bad"]]),
         ]);
         const sums = new Map();
         for (const entry of Object.values(members).flatMap((usage) => usage.entries)) {
@@ -45,16 +50,11 @@ export class StorageView {
             [format.bytes(e.bytes), "figure"],
             [e.evictableBytes ? format.bytes(e.evictableBytes) : "–", "figure"],
         ]);
-        say(this.unreported, unreported.length ? `No report from ${format.names(unreported)}.` : "");
     }
 
-    async poll() {
-        if (performance.now() - this.#askedAt < USAGE_MILLIS) return;
-        this.#askedAt = performance.now();
-        const all = this.all.checked;
+    async #load() {
+        const all = this.#showsAll;
         const report = await ask(`/v1/storage?all=${all}`);
-        // A late failure arrives in the body of a successful response.
-        if (report.error) say(this.unreported, report.error);
-        else if (all === this.all.checked) this.#show(report);
+        if (all === this.#showsAll) this.#show(report);
     }
 }

@@ -2,7 +2,10 @@
 
 import { h, list, say } from "./dom.js";
 import * as format from "./format.js";
+import { limitForm } from "./limit.js";
 import { ask, order } from "./node.js";
+import { Feed, surveyMillis } from "./poll.js";
+import { act } from "./prompt.js";
 
 /** Older ones are counted. */
 const SHOWN_MAX = 50;
@@ -10,6 +13,7 @@ const SHOWN_MAX = 50;
 const MEMBERS_MAX = 100;
 /** Running files of which the tree shows how far members are. */
 const WATCHED_MAX = 4;
+const LIST_MILLIS = 1000;
 
 const MEMBER_STATES = {
     WAITING: "waiting",
@@ -34,11 +38,18 @@ function hookText({ hook }) {
     return ["hook failed", hook.exitCode === null ? "" : `exit code ${hook.exitCode}`, hook.output.at(-1)].filter(Boolean).join(": ");
 }
 
-/** Bytes that are there and bytes that there will be: at all receivers together, or here. */
-function done(transfer) {
-    return isOwn(transfer)
-        ? [transfer.receivers.verifiedBytes, transfer.fileBytes * Math.max(1, transfer.receivers.members - transfer.receivers.failed)]
-        : [transfer.verifiedBytes, transfer.fileBytes];
+/** The progress or the outcome, in words. */
+export function stateText(transfer) {
+    const { receivers, percent, supplies } = transfer;
+    // A version goes only to the members that ask for it, so its transfer says nothing about those that are offline.
+    const members = receivers && `${format.count(receivers.members, "member", "members")}${supplies ? " that requested it" : ""}`;
+    const have = receivers ? `${receivers.verified} of ${members}` : "";
+    const { hooksFailed = 0, hooksRunning = 0, failed = 0 } = receivers ?? {};
+    const hooks = [hooksFailed && `hook failed on ${hooksFailed}`, hooksRunning && `hook running on ${hooksRunning}`, hookText(transfer)].filter(Boolean);
+    let words = [OUTCOMES[transfer.outcome] ?? transfer.outcome, have];
+    if (runs(transfer)) words = [percent !== null && `${percent} %`, have && `verified on ${have}`, failed && `${failed} failed`];
+    else if (transfer.outcome === "COMPLETE" && (hooks.length || supplies)) words = [have ? `delivered to ${have}` : "delivered"];
+    return [...words, ...hooks].filter(Boolean).join(", ");
 }
 
 /** What patches, reuse and compression have saved, and why no patch was used, as a list of phrases. */
@@ -67,36 +78,48 @@ export class TransfersView {
     #measured = null;
     /** The ID of the transfer that was opened last and is still open; null if there is none. */
     selected = null;
+    /** By ID, the recipients of transfers that have the same name as another, which tell them apart. */
+    #recipients = new Map();
+    #list = new Feed(() => this.#load(), () => LIST_MILLIS);
+    #details = new Feed(() => this.#measure(), surveyMillis);
+    hasMap = true;
 
-    constructor(send, readOnly, report) {
+    constructor(map, send, readOnly) {
+        this.map = map;
         this.readOnly = readOnly;
-        this.report = report;
-        this.none = h("p", { className: "quiet" }, "No transfers yet.");
+        this.feeds = [this.#list, this.#details, ...map.feeds];
+        this.none = h("p", { className: "quiet", hidden: true }, "No transfers yet.");
         this.items = h("ul", { className: "transfers" });
         this.older = h("p", { className: "quiet" });
         this.element = h("div", {}, send, this.none, this.items, this.older);
     }
 
-    /** @return the running files of this node with their members */
-    async poll() {
+    async #load() {
         const { transfers } = await ask("/v1/transfers");
         transfers.reverse();
         if (!transfers.some((t) => t.id === this.selected)) this.selected = null;
-        const wanted = transfers.filter(
-            (t, i) => this.#open.has(t.id) || (runs(t) && isOwn(t) && i < WATCHED_MAX),
+        const shown = transfers.slice(0, SHOWN_MAX);
+        const isAmbiguous = (t) => t.supplies && isOwn(t) && shown.some((other) => other !== t && other.fileName === t.fileName);
+        const wanted = shown.filter(
+            (t, i) => this.#open.has(t.id) || (runs(t) && isOwn(t) && i < WATCHED_MAX) || (isAmbiguous(t) && !this.#recipients.get(t.id)),
         );
         const known = await Promise.all(wanted.map((t) => ask(`/v1/transfers/${t.id}/members`).catch(() => null)));
         this.#members = new Map(known.filter(Boolean).map((found) => [found.transfer.id, found]));
+        const recipients = (t) => this.#members.get(t.id)?.members.map((m) => m.member) ?? this.#recipients.get(t.id);
+        this.#recipients = new Map(shown.filter(isAmbiguous).map((t) => [t.id, recipients(t)]));
         this.none.hidden = transfers.length > 0;
         say(this.older, transfers.length > SHOWN_MAX ? `and ${transfers.length - SHOWN_MAX} older transfers` : "");
-        list(this.items, transfers.slice(0, SHOWN_MAX), (t) => t.id, (t) => this.#create(t), (item, t) => this.#update(item, t));
-        return [...this.#members.values()].filter(({ transfer }) => runs(transfer) && isOwn(transfer));
+        list(this.items, shown, (t) => t.id, (t) => this.#create(t), (item, t) => this.#update(item, t));
+        this.map.showTransfers([...this.#members.values()].filter(({ transfer }) => runs(transfer) && isOwn(transfer)), this.selected);
     }
 
-    /** Measures what limits the selected transfer. That takes seconds, so it is not part of poll(). */
-    async measure() {
+    /** Finds the links of the selected transfer, and what limits it. That takes seconds, so it has its own feed. */
+    async #measure() {
         const id = this.selected;
-        this.#measured = id === null ? null : { id, ...(await ask(`/v1/transfers/${id}/bottleneck`).catch(() => null)) };
+        if (id === null) return;
+        const [links, measured] = await Promise.all([ask(`/v1/transfers/${id}/links`), ask(`/v1/transfers/${id}/bottleneck`).catch(() => null)]);
+        this.#measured = { id, ...measured };
+        this.map.showLinks({ id, ...links });
     }
 
     #bottleneck(transfer) {
@@ -107,7 +130,8 @@ export class TransfersView {
         return [...(isOwn(transfer) ? [`slowest: ${found.member}`] : []), `bottleneck: ${found.description}`];
     }
 
-    #create({ id }) {
+    #create(transfer) {
+        const { id } = transfer;
         const more = h("div", { className: "more", hidden: true });
         const toggle = h(
             "button",
@@ -123,61 +147,50 @@ export class TransfersView {
             this.selected = [...this.#open].at(-1) ?? null;
             toggle.ariaExpanded = String(opens);
             more.hidden = !opens;
-            this.report(this.poll());
+            this.#list.refresh();
+            this.#details.refresh();
         });
         more.append(h("p", { className: "quiet" }), h("ul", { className: "members" }));
-        if (!this.readOnly) more.append(this.#orders(id));
+        if (!this.readOnly) more.append(this.#orders(transfer));
         return h("li", {}, toggle, more);
     }
 
-    #orders(id) {
-        const limit = h("input", { name: "limit", placeholder: "40mbit", size: 8, ariaLabel: "Limit per node", required: true, autocomplete: "off" });
-        const form = h("form", { className: "orders" }, limit, h("button", {}, "Limit"));
-        form.addEventListener("submit", (event) => {
-            event.preventDefault();
-            this.report(order(`/v1/transfers/${id}/limit`, { limit: limit.value.trim() }).then(() => this.poll()));
-        });
-        const cancel = h("button", { type: "button", className: "grave" }, "Cancel");
-        cancel.addEventListener("click", () => {
-            if (cancel.dataset.sure) this.report(order(`/v1/transfers/${id}/cancel`).then(() => this.poll()));
-            else {
-                cancel.dataset.sure = "yes";
-                say(cancel, "Cancel for all members?");
-            }
-        });
-        cancel.addEventListener("blur", () => {
-            delete cancel.dataset.sure;
-            say(cancel, "Cancel");
-        });
-        form.append(cancel);
-        return form;
+    #orders({ id, fileName, supplies }) {
+        if (supplies) {
+            const advice = `Members fetch the ${supplies} by this transfer. To stop it, roll the deployment back or remove the image. To slow it down, set `;
+            return h("p", { className: "quiet advice" }, advice, h("a", { href: "#/limits" }, "this node's limits"), ".");
+        }
+        const cancel = h("button", { type: "button", className: "grave" }, "Cancel transfer");
+        cancel.addEventListener("click", () =>
+            act({
+                target: `the transfer of ${fileName}`,
+                question: `Cancel the transfer of ${fileName} for all members?`,
+                consequence: `Members that already have the file keep it. The transfer's ID is ${id}.`,
+                label: "Cancel transfer",
+                isGrave: true,
+                run: () => order(`/v1/transfers/${id}/cancel`),
+                success: `Cancelled the transfer of ${fileName}.`,
+            }),
+        );
+        return h("div", { className: "orders" }, limitForm(`the transfer of ${fileName}`, `/v1/transfers/${id}/limit`, "limit"), cancel);
     }
 
     #update(item, transfer) {
         const [toggle, more] = item.children;
         const [name, size, progress, state] = toggle.children;
-        say(name, transfer.fileName + (transfer.directory ? "/" : ""));
+        const recipients = this.#recipients.get(transfer.id);
+        const title = transfer.supplies ? `${transfer.supplies} (${transfer.fileName.split("@").at(-1)})` : transfer.fileName + (transfer.directory ? "/" : "");
+        say(name, recipients?.length ? `${title} to ${format.names(recipients)}` : title);
         say(size, transfer.rollback ? "rollback" : transfer.growing ? "streaming" : format.bytes(transfer.fileBytes));
-        const [part, whole] = done(transfer);
-        bar(progress, part, whole);
+        bar(progress, transfer.percent ?? 0, 100);
         progress.hidden = !runs(transfer);
-        say(state, this.#state(transfer, part, whole));
+        say(state, stateText(transfer));
         state.className = `state${["PARTIAL", "FAILED"].includes(transfer.outcome) || hasFailedHook(transfer) ? " bad" : ""}`;
         const [about, members, orders] = more.children;
         const limit = transfer.limitBitsPerSecond ? `, at most ${format.bitRate(transfer.limitBitsPerSecond)} per node` : "";
         say(about, [`from ${transfer.source}${limit}${transfer.detail ? `: ${transfer.detail}` : ""}`, ...this.#bottleneck(transfer), ...saved(transfer)].join("; "));
         if (orders) orders.hidden = !isOwn(transfer) || !runs(transfer);
         if (!more.hidden) this.#updateMembers(members, this.#members.get(transfer.id));
-    }
-
-    #state(transfer, part, whole) {
-        const have = isOwn(transfer) ? `${transfer.receivers.verified} of ${format.count(transfer.receivers.members, "member", "members")}` : "";
-        const { hooksFailed = 0, hooksRunning = 0 } = transfer.receivers ?? {};
-        const hooks = [hooksFailed && `hook failed on ${hooksFailed}`, hooksRunning && `hook running on ${hooksRunning}`, hookText(transfer)].filter(Boolean);
-        let words = [OUTCOMES[transfer.outcome] ?? transfer.outcome, have];
-        if (runs(transfer)) words = [format.share(part, whole), have && `${have} verified`];
-        else if (transfer.outcome === "COMPLETE" && hooks.length) words = [have ? `delivered to ${have}` : "delivered"];
-        return [...words, ...hooks].filter(Boolean).join(", ");
     }
 
     #updateMembers(element, found) {

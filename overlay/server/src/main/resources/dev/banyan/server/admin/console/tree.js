@@ -88,6 +88,11 @@ export class TreeView {
         this.#draw();
     }
 
+    /** Moves the keyboard's focus to the selected member, once it has been drawn. */
+    focus() {
+        requestAnimationFrame(() => requestAnimationFrame(() => this.#items.get(this.selected)?.focus({ preventScroll: true })));
+    }
+
     #width(member) {
         let width = this.#widths.get(member.name);
         if (width === undefined) {
@@ -155,7 +160,7 @@ export class TreeView {
             if (!narrow) line.push(`M${px(above.x + 16 + this.#width(above.member) - scrollLeft)} ${px(above.y - scrollTop)}H${bus}`);
         }
         this.edges.style.transform = `translate(${scrollLeft}px, ${scrollTop}px)`;
-        this.edges.setAttribute("width", clientWidth - 2 * MARGIN);
+        this.edges.setAttribute("width", Math.max(0, clientWidth - 2 * MARGIN));
         this.edges.setAttribute("height", clientHeight);
         this.lines.setAttribute("d", line.join(""));
         this.flows.forEach((path, i) => path.setAttribute("d", flows[i].join("")));
@@ -192,7 +197,7 @@ export class TreeView {
         const [link, dot, text, strip] = item.children;
         item.style.transform = `translate(${at.x}px, ${at.y - ROW / 2}px)`;
         item.style.width = narrow ? `calc(100% - ${at.x + 10}px)` : "";
-        item.tabIndex = name === (this.selected ?? this.#group.roots[0]?.name) ? 0 : -1;
+        item.tabIndex = name === (this.#places.has(this.selected) ? this.selected : this.#group.roots[0]?.name) ? 0 : -1;
         item.ariaSelected = String(name === this.selected);
         item.ariaLevel = String(at.depth + 1);
         item.ariaExpanded = member.children.length ? String(at.open) : null;
@@ -265,7 +270,7 @@ export class TreeView {
     }
 
     #onKey(event) {
-        const at = this.#places.get(this.selected ?? this.#group?.roots[0]?.name);
+        const at = this.#places.get(this.selected) ?? this.#places.get(this.#group?.roots[0]?.name);
         if (!at) return;
         const rows = [...this.#places].sort((a, b) => a[1].y - b[1].y || a[1].x - b[1].x).map(([name]) => name);
         const next = (by) => rows[rows.indexOf(at.member.name) + by];
@@ -283,7 +288,8 @@ export class TreeView {
         event.preventDefault();
         if (to) {
             this.onSelect(to);
-            requestAnimationFrame(() => requestAnimationFrame(() => this.#items.get(to)?.focus({ preventScroll: true })));
+            this.select(to, true);
+            this.focus();
         }
     }
 }

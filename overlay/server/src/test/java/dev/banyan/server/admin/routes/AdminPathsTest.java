@@ -122,7 +122,7 @@ class AdminPathsTest {
 
     @Test
     void listsTopics() throws Exception {
-        assertReport(node.get("/v1/topics"), Map.of("topics", List.of(new TopicReport("news", 1, 3, 12, 400))));
+        assertReport(node.get("/v1/topics"), Map.of("topics", List.of(new TopicReport("news", 1, 3, 12, 400, true))));
     }
 
     @Test

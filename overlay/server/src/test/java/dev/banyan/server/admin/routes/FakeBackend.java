@@ -508,7 +508,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
 
     @Override
     public CompletionStage<List<TopicReport>> list() {
-        return CompletableFuture.completedFuture(List.of(new TopicReport("news", 1, 3, 12, 400)));
+        return CompletableFuture.completedFuture(List.of(new TopicReport("news", 1, 3, 12, 400, true)));
     }
 
     @Override

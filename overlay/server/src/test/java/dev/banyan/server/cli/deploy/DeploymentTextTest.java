@@ -81,7 +81,8 @@ class DeploymentTextTest {
                 status,
                 null,
                 Map.of("id", new Requester("ana", "https://ci.example/42", "", Optional.empty())),
-                Map.of(generation.version(), failed, generation.stableVersion(), stable));
+                Map.of(generation.version(), failed, generation.stableVersion(), stable),
+                null);
 
         assertThat(DeploymentText.details(report))
                 .endsWith(

@@ -284,6 +284,7 @@ final class StreamEndings {
         state.slots.count(stream, -1);
         publisherMissingSince.remove(stream.id);
         stream.topic.streams.remove(stream.id);
+        stream.topic.archivedMessages += stream.lastKnown().number();
         if (stream.topic.streams.isEmpty()) {
             state.patterns.lastStreamRemoved(stream.topic);
         }
@@ -440,6 +441,8 @@ final class StreamEndings {
             state.archive.discardLog(stream);
         }
         state.archive.remove(stream);
+        stream.topic.archivedMessages =
+                Math.max(0, stream.topic.archivedMessages - stream.lastKnown().number());
         stream.reopen(topic);
         state.add(stream);
         if (stream.hasLog) {

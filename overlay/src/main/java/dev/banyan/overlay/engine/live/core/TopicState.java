@@ -30,6 +30,9 @@ final class TopicState {
     /** The number of {@link #streams} that have ended. */
     int endedStreamCount;
 
+    /** The number of messages in the streams that have moved from {@link #streams} to the {@link Archive}. */
+    long archivedMessages;
+
     /** The local subscriptions by number, including those to the matching {@link #patterns}. */
     final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
     /** The subscriber count that each child has reported for its subtree, by link number. */
