@@ -11,7 +11,7 @@ const DEFAULT_ENVIRONMENT = "default";
 const UNFINISHED = ["STAGING", "ROLLING_OUT"];
 const BAD = ["FAILED", "DRIFTED", "REFUSED", "OFFLINE"];
 /** The commands of an unchanged deployment are checked again after this time, because that takes a survey. */
-const ACTIONS_MILLIS = 60_000;
+const ACTIONS_MILLIS = 30_000;
 
 export const deploymentsFeed = new Feed(async () => (await ask("/v1/deployments")).deployments, surveyMillis);
 
