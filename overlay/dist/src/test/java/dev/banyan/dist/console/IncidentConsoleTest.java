@@ -491,7 +491,7 @@ class IncidentConsoleTest {
         page.awaitText("#found", "No member matches");
         press(Keys.ESCAPE, "N2", Keys.ENTER);
         await().until(() -> page.text(".member:focus").contains("n2"));
-        press(Keys.ARROW_LEFT);
+        press(Keys.HOME);
         page.awaitText("#views h2", "issuer");
         assertThat(page.log()).isEmpty();
     }
