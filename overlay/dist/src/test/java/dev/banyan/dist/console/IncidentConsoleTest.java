@@ -189,6 +189,10 @@ class IncidentConsoleTest {
                         () -> assertThat(page.texts(".overview tbody th a")).containsExactly("n3", "n4"));
         browser.navigate().refresh();
         page.awaitText(".summary", "2 of 4 members");
+        page.click("Events");
+        page.awaitText("[aria-current]", "Events");
+        page.click("Overview");
+        page.awaitText(".summary", "2 of 4 members");
     }
 
     @Test

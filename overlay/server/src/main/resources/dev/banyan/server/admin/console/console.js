@@ -104,7 +104,12 @@ function run(views, probe) {
         shown.feeds.filter((feed, i) => i === 0 || shown !== previous || feed.updatedAt === null).forEach((feed) => feed.refresh());
         showFreshness(shown, contact, openedAt);
     };
-    addEventListener("hashchange", () => loginCode() || route());
+    addEventListener("hashchange", (event) => {
+        // The link of a view leads back to its last filter or selection.
+        const { hash } = new URL(event.oldURL);
+        if (hash.startsWith(pathOf(shown))) links[views.indexOf(shown)].href = hash;
+        if (!loginCode()) route();
+    });
     addEventListener("keydown", (event) => {
         const search = [...document.querySelectorAll("input[type=search]")].find((input) => input.checkVisibility());
         if (event.key === "/" && search && !event.target.closest("input, select, dialog")) {

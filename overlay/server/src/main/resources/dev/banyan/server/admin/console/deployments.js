@@ -17,6 +17,7 @@ export const deploymentsFeed = new Feed(async () => (await ask("/v1/deployments"
 
 export const titleOf = ({ name, environment }) => (environment ? `${name} (${environment})` : name);
 
+const phaseOf = ({ generation }) => `${generation.id} ${generation.state} `;
 const isPausedByFailure = ({ generation, reason }) => generation.state === "FAILED" && reason.startsWith("paused");
 const isWithdrawn = (deployment) => deployment.generation.state === "FAILED" && !isPausedByFailure(deployment);
 
@@ -138,13 +139,22 @@ export class DeploymentsView {
     async #loadActions() {
         const offers = new Map();
         await forEachSurvey(this.verbs.length ? (deploymentsFeed.value ?? []) : [], async (deployment) => {
-            const { generation, reason, driver, finished } = deployment;
+            const { reason, driver, finished } = deployment;
             const key = path(deployment, "actions");
-            const state = JSON.stringify([generation.id, generation.state, reason, driver, finished]);
+            const state = phaseOf(deployment) + JSON.stringify([reason, driver, finished]);
             const known = this.#actions.value?.get(key);
             const isCurrent = known?.state === state && Date.now() - known.askedAt < ACTIONS_MILLIS;
             offers.set(key, isCurrent ? known : { ...(await ask(key)), state, askedAt: Date.now() });
         });
+        // The node may have answered for a later phase than the displayed one. An offer holds if a report from after it has that phase too.
+        const unconfirmed = (deployment) => offers.has(path(deployment, "actions")) && !offers.get(path(deployment, "actions")).phase;
+        if ((deploymentsFeed.value ?? []).some(unconfirmed)) {
+            for (const deployment of (await deploymentsFeed.load()).filter(unconfirmed)) {
+                const offer = offers.get(path(deployment, "actions"));
+                if (offer.state.startsWith(phaseOf(deployment))) offer.phase = phaseOf(deployment);
+                else offers.delete(path(deployment, "actions"));
+            }
+        }
         return offers;
     }
 
@@ -219,7 +229,7 @@ export class DeploymentsView {
 
     #updateOrders(item, deployment) {
         const offer = this.#actions.value?.get(path(deployment, "actions"));
-        const { expect, actions = {}, refusal = "" } = offer?.expect.startsWith(deployment.generation.id) ? offer : {};
+        const { expect, actions = {}, refusal = "" } = offer?.phase === phaseOf(deployment) && offer.expect.startsWith(deployment.generation.id) ? offer : {};
         say(item.querySelector(".refusal"), refusal && `No actions here: ${refusal}`);
         // Without a version to return to, an immediate rollback is the same as an ordinary one.
         const offered = Object.keys(COMMANDS).filter((name) => name in actions && this.verbs.includes(COMMANDS[name].verb) && (name !== "rollbackNow" || actions[name]));

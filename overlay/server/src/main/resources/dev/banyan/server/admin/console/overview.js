@@ -15,11 +15,12 @@ const DIGEST_DIGITS = ["sha256:".length, "sha256:".length + 12];
 
 function deploymentColumn(deployment) {
     const waves = new Map(wavesOf(deployment).flatMap(({ title, members }) => members.map((member) => [member, title])));
+    const causes = new Map(deployment.failures.map((failure) => [failure.member, failure.detail]));
     const cell = (member) => ({
         version: member.state === "OFFLINE" ? "unknown" : format.version(member.version),
         state: member.state === "UNCHANGED" && member.detail ? "withdrawn" : member.condition,
         note: [member.state === "CURRENT" && toneOf(deployment, member) === "warn" && "its own stable version", waves.get(member.name)].filter(Boolean).join(" · "),
-        detail: member.detail,
+        detail: member.detail || causes.get(member.name),
         tone: toneOf(deployment, member),
         isAbsent: member.state === "OFFLINE",
     });
