@@ -76,7 +76,7 @@ class DurableWritesTest {
                         "PlatformJars");
         assertThat(users(SparseOutputStream.class, "appendingTo"))
                 .as("only temporary files")
-                .containsOnly("UnsizedDownload", "ArchiveFiles", "BlobUpload", "ContentTarget");
+                .containsOnly("UnsizedDownload", "ArchiveFiles", "ContentTarget");
     }
 
     @Test

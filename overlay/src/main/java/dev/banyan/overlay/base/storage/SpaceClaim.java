@@ -31,6 +31,11 @@ public final class SpaceClaim implements AutoCloseable {
         this.contentName = contentName;
     }
 
+    /** The directory in which the space is claimed. */
+    public Path directory() {
+        return directory;
+    }
+
     /**
      * Sets the number of bytes that remain to be written, and evicts content if they do not fit. Blocking.
      *

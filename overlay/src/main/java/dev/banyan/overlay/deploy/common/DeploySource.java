@@ -7,6 +7,7 @@ import dev.banyan.overlay.base.digest.FieldWriter;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.base.storage.AllocatedSizes;
 import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Inspection;
@@ -332,25 +333,26 @@ public final class DeploySource implements Closeable {
         int manifestChunks = (int) ((scanned.header().manifestBytes() - 1) / header.chunkBytes()) + 1;
         BitSet chunks = new BitSet();
         chunks.set(0, manifestChunks);
-        write(header, copy, claim, chunks);
+        write(header, copy, claim, chunks, false);
         chunks.flip(0, header.chunkCount());
         // Only images reuse files that are already stored, because only a blob can be verified by its digest.
         if (StoredImages.isRepositoryName(
                 header.fileName().substring(0, header.fileName().lastIndexOf('@')))) {
             chunks.andNot(copy.reuseStoredFiles(claim::resize));
         }
-        claim.resize(Math.min(
-                chunks.stream().mapToLong(header::chunkLength).sum(),
-                header.fileBytes() - scanned.content().holeBytes()));
-        write(header, copy, claim, chunks);
+        long holeBytes =
+                AllocatedSizes.holesKeptIn(claim.directory(), scanned.content().holeBytes());
+        claim.resize(Math.min(chunks.stream().mapToLong(header::chunkLength).sum(), header.fileBytes() - holeBytes));
+        write(header, copy, claim, chunks, holeBytes > 0);
     }
 
-    private void write(TransferHeader header, DirectoryCopy copy, SpaceClaim claim, BitSet chunks) throws IOException {
+    private void write(TransferHeader header, DirectoryCopy copy, SpaceClaim claim, BitSet chunks, boolean keepsHoles)
+            throws IOException {
         ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes());
         try {
             for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
                 scanned.content().read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());
-                claim.beforeWrite(chunk.readableBytes() - SparseFile.countHoleBytes(chunk));
+                claim.beforeWrite(keepsHoles && SparseFile.isHole(chunk) ? 0 : chunk.readableBytes());
                 CompletableFuture<Void> hashed = addToFingerprint(header.chunkOffset(index), chunk);
                 try {
                     copy.write(header.chunkOffset(index), chunk);

@@ -85,10 +85,10 @@ class WireHeaderTest {
     void anEstimateOfTheHolesTravelsAndCannotExceedTheContent() throws IOException {
         TransferHeader sparse = decode("app", "null,null,null,null,9,60");
 
-        assertThat(sparse.dataBytesMin()).isEqualTo(40);
+        assertThat(sparse.holeBytes()).isEqualTo(60);
         assertThat(CODEC.decode(CODEC.encode(announcement(sparse)))).isEqualTo(announcement(sparse));
-        assertThat(decode("app", "null,null,null,null,9,101").dataBytesMin()).isZero();
-        assertThat(decode("app", "null,null,null,null,9,-1").dataBytesMin()).isEqualTo(100);
+        assertThat(decode("app", "null,null,null,null,9,101").holeBytes()).isEqualTo(100);
+        assertThat(decode("app", "null,null,null,null,9,-1").holeBytes()).isZero();
     }
 
     @Test

@@ -8,7 +8,9 @@ import dev.banyan.server.admin.registry.RegistryException.Code;
 import dev.banyan.server.admin.upload.UploadLimits;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -68,7 +70,7 @@ final class BlobUpload {
     void append(OptionalLong offset, RequestBody body, UploadLimits limits, DiskBudget budget) throws IOException {
         startWriting(offset);
         try (SpaceClaim spaceClaim = budget.claim(file, "the upload");
-                OutputStream out = SparseOutputStream.appendingTo(file)) {
+                OutputStream out = new SparseOutputStream(FileChannel.open(file, StandardOpenOption.WRITE))) {
             requireWithinSizeLimit(limits, body.length().orElse(0));
             spaceClaim.resize(body.length().orElse(0));
             for (Optional<byte[]> part = body.next(); part.isPresent(); part = body.next()) {

@@ -11,6 +11,9 @@ public record UploadLimits(long bytesMax) {
     /** The name of the setting that configures {@link #bytesMax}. */
     public static final String SETTING = "banyan.remote.upload-limit";
 
+    /** With its holes, an upload may be this many times {@link #bytesMax}, because they cost time to hash too. */
+    static final int SPARSE_FACTOR = 16;
+
     /** An upload is deleted if for this long it gets no new chunk, is not resumed, and no command opens it. */
     public static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 

@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.upload;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.storage.AllocatedSizes;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
 import dev.banyan.overlay.base.storage.SpaceClaim;
@@ -108,6 +109,12 @@ public final class UploadStore implements AutoCloseable {
                     description.label() + " has " + bytes + " bytes of data, and the node accepts uploads of up to "
                             + limits.bytesMax() + " (" + UploadLimits.SETTING + ")");
         }
+        if (description.index().bytes() / UploadLimits.SPARSE_FACTOR > limits.bytesMax()) {
+            throw new UploadException(
+                    UploadException.Reason.TOO_LARGE,
+                    description.label() + " has " + description.index().bytes() + " bytes with its holes, more than "
+                            + UploadLimits.SPARSE_FACTOR + " times " + UploadLimits.SETTING);
+        }
         removeExpired();
         for (Upload earlier : uploads.values()) {
             if (earlier.owner().equals(owner) && earlier.description().equals(description)) {
@@ -150,7 +157,9 @@ public final class UploadStore implements AutoCloseable {
         String id = UUID.randomUUID().toString();
         SpaceClaim diskClaim = budget.claim(directory.resolve(id), "the upload of " + description.label());
         try {
-            diskClaim.resize(description.index().bytesOf(description.index().dataChunks()));
+            ChunkIndex index = description.index();
+            diskClaim.resize(index.bytes()
+                    - AllocatedSizes.holesKeptIn(directory, index.bytes() - index.bytesOf(index.dataChunks())));
             // Given a size, ScratchFile may use direct I/O. That suits a transfer, which reads whole chunks, but not
             // archives and deployments, which are read file by file.
             boolean isTransfer = description.purpose() == UploadDescription.Purpose.SEND;

@@ -292,6 +292,8 @@ class UploadStoreTest {
         sparse[LIMIT] = 1;
 
         assertThat(begin(CI, "app", sparse).missingChunks().cardinality()).isOne();
+        store = new UploadStore(state, new UploadLimits(LIMIT / 16), DiskBudget.withoutLimits(), nanos::get);
+        assertRefused(Reason.TOO_LARGE, "with its holes", () -> begin(CI, "app", new byte[2 * LIMIT]));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.engine.bulk.disk;
 
 import dev.banyan.overlay.base.platform.FileLinks;
+import dev.banyan.overlay.base.storage.AllocatedSizes;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
@@ -70,7 +71,10 @@ public abstract class Destination {
      */
     public void requireSpace() throws StoreException {
         try {
-            budget.checkFits(directory, header.fileName(), header.dataBytesMin());
+            budget.checkFits(
+                    directory,
+                    header.fileName(),
+                    header.bytesMin() - AllocatedSizes.holesKeptIn(directory, header.holeBytes()));
         } catch (NoSpaceException e) {
             throw StoreException.of("prepare", directory, e);
         }

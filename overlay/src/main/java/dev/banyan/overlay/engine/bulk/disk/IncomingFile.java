@@ -1,6 +1,7 @@
 package dev.banyan.overlay.engine.bulk.disk;
 
 import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.storage.AllocatedSizes;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
 import dev.banyan.overlay.base.storage.SpaceClaim;
@@ -93,7 +94,7 @@ public final class IncomingFile implements ChunkFile {
 
     private volatile long missingBytes;
 
-    /** As {@link TransferHeader#holeBytes}. The claim grows if the estimate turns out to be too large. */
+    /** As {@link TransferHeader#holeBytes}, or 0 if this file system fills holes. The claim grows if the estimate turns out to be too large. */
     private volatile long holeBytes;
 
     /** The stored file, of any name, that was passed to {@link #reuse}. */
@@ -310,14 +311,14 @@ public final class IncomingFile implements ChunkFile {
             // a stored version of a directory, which transfers no content and must work on a full disk.
             if (header.bytesMin() > 0 && header.kind().sendsChunks()) {
                 file.missingBytes = header.bytesMin() - attempt.claimedBytes(header);
-                file.holeBytes = header.holeBytes();
+                file.holeBytes = AllocatedSizes.holesKeptIn(diskClaim.directory(), header.holeBytes());
                 if (existing.isPresent()) {
                     file.reserveAtOffset = 0;
                 } else if (directoryCopy != null && directoryCopy.mayReuseFiles()) {
                     file.reserveAtOffset =
                             TransferKind.Directory.of(header).directory().manifestBytes();
                 } else {
-                    diskClaim.resize(Math.min(file.missingBytes, header.dataBytesMin()));
+                    diskClaim.resize(Math.min(file.missingBytes, header.bytesMin() - file.holeBytes));
                 }
             }
             file.hasPrevious = destination.hasPrevious(target);
@@ -461,7 +462,7 @@ public final class IncomingFile implements ChunkFile {
     /** Writes all readable bytes at {@code position} of the file, without changing the indices of {@code bytes}. */
     public void write(long position, ByteBuf bytes) throws StoreException {
         checkRange(position, bytes.readableBytes());
-        int dataBytes = bytes.readableBytes() - (holeBytes == 0 ? 0 : SparseFile.countHoleBytes(bytes));
+        int dataBytes = holeBytes > 0 && SparseFile.isHole(bytes) ? 0 : bytes.readableBytes();
         try {
             if (position >= reserveAtOffset) {
                 reserveSpace(missingBytes);

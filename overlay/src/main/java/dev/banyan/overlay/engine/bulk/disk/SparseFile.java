@@ -66,8 +66,7 @@ public final class SparseFile implements IncomingContent {
                 && countHoleBytes(bytes) == bytes.readableBytes();
     }
 
-    /** Returns the bytes in blocks of zeros, for which a write needs no disk space. */
-    public static int countHoleBytes(ByteBuf bytes) {
+    private static int countHoleBytes(ByteBuf bytes) {
         int count = 0;
         for (ByteBuffer part : bytes.nioBuffers()) {
             for (int at = part.position(); at < part.limit(); at += BLOCK_BYTES) {

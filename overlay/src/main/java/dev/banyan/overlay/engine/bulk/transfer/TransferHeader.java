@@ -87,7 +87,7 @@ public record TransferHeader(
         if (stripes < 1 || stripes > StripeSet.COUNT_MAX) {
             throw new IllegalArgumentException("stripes must be 1.." + StripeSet.COUNT_MAX + ", was " + stripes);
         }
-        holeBytes = Math.clamp(holeBytes, 0, fileBytes);
+        holeBytes = kind.announcesLength() ? Math.clamp(holeBytes, 0, fileBytes) : 0;
         kind.validate(fileName, fileBytes);
     }
 
@@ -169,11 +169,6 @@ public record TransferHeader(
     /** The size that the content is known to have at least: 0 for piped input, otherwise {@link #fileBytes}. */
     public long bytesMin() {
         return kind.announcesLength() ? fileBytes : 0;
-    }
-
-    /** The disk space that a copy is expected to need at least, in bytes: {@link #bytesMin} without the holes. */
-    public long dataBytesMin() {
-        return Math.max(0, bytesMin() - holeBytes);
     }
 
     /**
