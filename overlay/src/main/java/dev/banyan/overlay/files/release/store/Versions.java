@@ -70,7 +70,15 @@ public final class Versions {
     /** Change times are coarse, so a file that is younger than this could change again without getting a new one. */
     private static final Duration CHANGE_TIME_RESOLUTION = Duration.ofSeconds(2);
 
-    private record Parsed(Instant changeTime, StoredVersion version) {}
+    /**
+     * A name with more versions than this is being deployed in quick succession. Listing them then notices another
+     * process's change to a version's metadata only after {@link #RECHECK_NANOS}.
+     */
+    private static final int ALWAYS_CHECKED_MAX = 32;
+
+    private static final long RECHECK_NANOS = 5_000_000_000L;
+
+    private record Parsed(Instant changeTime, StoredVersion version, long checkedNanos) {}
 
     private static final String MANIFEST_FILE = "table";
     private static final String METADATA_FILE = "about";
@@ -120,8 +128,15 @@ public final class Versions {
 
     /** The readable versions, in the order of arrival. */
     public List<StoredVersion> all() throws IOException {
-        return layout.entries(NUMBER).stream()
-                .flatMap(path -> readOrWarn(path).stream())
+        List<Path> directories = layout.entries(NUMBER);
+        long nowNanos = System.nanoTime();
+        return directories.stream()
+                .map(path -> Optional.ofNullable(PARSED.get(path))
+                        .filter(known -> directories.size() > ALWAYS_CHECKED_MAX
+                                && nowNanos - known.checkedNanos() < RECHECK_NANOS)
+                        .map(Parsed::version)
+                        .or(() -> readOrWarn(path)))
+                .<StoredVersion>mapMulti(Optional::ifPresent)
                 .sorted(Comparator.comparingInt(StoredVersion::number))
                 .toList();
     }
@@ -147,6 +162,7 @@ public final class Versions {
         Instant changeTime = FileStatus.changeTime(metadata);
         Parsed known = PARSED.get(directory);
         if (known != null && known.changeTime().equals(changeTime)) {
+            PARSED.replace(directory, known, new Parsed(changeTime, known.version(), System.nanoTime()));
             return known.version();
         }
         boolean isSettled = changeTime.plus(CHANGE_TIME_RESOLUTION).isBefore(Instant.now());
@@ -157,7 +173,11 @@ public final class Versions {
             PARSED.clear();
         }
         if (isSettled && UnixAttributes.areSupported(metadata)) {
-            PARSED.put(directory, new Parsed(changeTime, version));
+            PARSED.put(directory, new Parsed(changeTime, version, System.nanoTime()));
+        }
+        // Checked after the entry was added, because another thread may have changed the file and removed its entry.
+        if (!isSettled || !FileStatus.changeTime(metadata).equals(changeTime)) {
+            PARSED.remove(directory);
         }
         return version;
     }
@@ -317,6 +337,7 @@ public final class Versions {
             Path directory = versionsDirectory.resolve(Integer.toString(number));
             try {
                 AtomicFile.at(directory, opener).moveFrom(holder);
+                PARSED.remove(directory);
                 StoredVersion added = new StoredVersion(number, directory, metadata, Instant.now());
                 ReservedVersions.addJustStored(added);
                 ADDED_COUNT.incrementAndGet();
@@ -329,6 +350,7 @@ public final class Versions {
 
     public void rewriteMetadata(StoredVersion version, VersionMetadata metadata) throws IOException {
         JsonFile.write(version.directory().resolve(METADATA_FILE), metadata);
+        PARSED.remove(version.directory());
     }
 
     /**
@@ -382,6 +404,7 @@ public final class Versions {
 
     private static void setLastUse(StoredVersion version, Instant time) throws IOException {
         Files.setLastModifiedTime(version.directory().resolve(METADATA_FILE), FileTime.from(time));
+        PARSED.remove(version.directory());
     }
 
     /**

@@ -102,6 +102,24 @@ class VersionsTest {
     }
 
     @Test
+    @Tag("long")
+    void aLongHistoryShowsTheChangesOfThisNodeAtOnce() throws IOException {
+        for (int number = 1; number <= 40; number++) {
+            send(number, 1);
+        }
+        assumeTrue(UnixAttributes.areSupported(in));
+        IdentityHashMap<StoredVersion, Boolean> seen = new IdentityHashMap<>();
+        await().until(() -> seen.put(versions.get(1), true) != null);
+        StoredVersion first = versions.get(1);
+
+        versions.findAndReserve(first.metadata().id());
+        send(41, 1);
+
+        assertThat(versions.get(1).lastUse()).isAfter(first.lastUse());
+        assertThat(numbers()).hasSize(41);
+    }
+
+    @Test
     void aClockThatJumpsAheadDoesNotPruneAVersionThatAwaitsItsFirstActivation() throws IOException {
         send(1, 0);
         Versions deployed = new Versions(in.resolve("shop"), FileOpener.SYSTEM);
