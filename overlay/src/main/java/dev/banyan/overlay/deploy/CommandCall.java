@@ -58,6 +58,8 @@ record CommandCall(
 
     /** Throws {@link OverlayException} if the deployment is no longer in the state that the client has seen. */
     void requireExpected(Ledger ledger) {
+        // First, so that a client cannot learn the state of a deployment beyond its limit by guessing.
+        ledger.head().filter(_ -> !expected.isEmpty()).ifPresent(this::requireWithinLimit);
         if (!ledger.head().map(CommandCall::stateOf).orElse("").startsWith(expected)) {
             throw new OverlayException(
                     key + " has changed since it was displayed, so nothing was done; check its state and decide again");

@@ -10,6 +10,7 @@ import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.deploy.core.Verification;
 import dev.banyan.overlay.deploy.records.DeploymentKey;
+import dev.banyan.overlay.files.release.store.StoredImages;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,7 +83,7 @@ final class StatusQueries {
 
     CompletableFuture<List<DeploymentStatus>> list(Predicate<DeploymentKey> keyFilter) {
         List<DeployMessages.Probe> probes = context.records().displayedKeys(context.group()).stream()
-                .filter(keyFilter)
+                .filter(keyFilter.and(key -> !StoredImages.isRepositoryName(key.name())))
                 .flatMap(key ->
                         context
                                 .displayedLedger(key)

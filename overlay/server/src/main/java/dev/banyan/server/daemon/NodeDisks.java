@@ -27,7 +27,7 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
     public CompletionStage<StorageReport> localUsage() {
         return CompletableFuture.supplyAsync(
                 () -> new StorageReport(
-                        new TreeMap<>(Map.of(node.name(), node.storage().usage())), List.of()),
+                        new TreeMap<>(Map.of(node.name(), node.storage().usage())), List.of(), List.of()),
                 Callbacks.POOL);
     }
 
@@ -37,11 +37,11 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
                 .ask(selector)
                 .thenApply(answers -> new StorageReport(
                         answers.byMember(),
-                        Stream.of(answers.silent(), answers.without(), group.absentMembers(selector))
-                                .flatMap(List::stream)
-                                .filter(member -> !answers.byMember().containsKey(member))
-                                .distinct()
+                        Stream.concat(answers.silent().stream(), answers.without().stream())
                                 .sorted()
+                                .toList(),
+                        group.absentMembers(selector).stream()
+                                .filter(member -> !answers.byMember().containsKey(member))
                                 .toList()));
     }
 

@@ -142,6 +142,23 @@ class RemotePortTest {
     }
 
     @Test
+    void aRemovedDeploymentHidesItsActionsFromANarrowerGrantAndAnEmptyExpectationIsRefused() throws IOException {
+        String narrow = cluster.grant("narrower", "--names=gone*", "--where=role=other", ALL_VERBS);
+        String wide = cluster.grant("wider", "--names=gone*", WEB, ALL_VERBS);
+        cluster.deploy("gone", "live", "1");
+        String path = "/v1/deployments/gone/";
+
+        assertThat(cluster.call(wide, "POST " + path + "remove?environment=live&expect=", "")
+                        .status())
+                .isEqualTo(400);
+        cluster.run("deployment", "remove", "gone", "--environment", "live");
+
+        assertThat(cluster.call(narrow, "GET " + path + "actions?environment=live", "")
+                        .status())
+                .isEqualTo(403);
+    }
+
+    @Test
     void anEnvironmentCannotBeReachedIndirectly() throws IOException {
         String token = cluster.grant("tester", "--names=wiki*", "--environments=test", WEB, ALL_VERBS);
         cluster.deploy("wiki", "live", "1");

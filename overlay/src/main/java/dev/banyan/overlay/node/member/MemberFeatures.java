@@ -123,7 +123,7 @@ final class MemberFeatures {
                 labels,
                 members::names,
                 memberLifecycle::contact,
-                recipients -> unreachable.selectedBy(recipients, host.links()::revocationsOf));
+                recipients -> unreachable.selectedBy(recipients, host.links()::revocationsOf, false));
         this.roundTrips = new RoundTrips(state.queries(), this::context);
         this.surveys = new Surveys(state.queries(), members, this::session);
         this.sites = new MemberSites(state.tables(), settings.siteLabel());
@@ -262,10 +262,11 @@ final class MemberFeatures {
         return addressees.failedMembers(recipients);
     }
 
-    /** See {@link UnreachableMembers#selectedBy}. */
+    /** See {@link UnreachableMembers#selectedBy}. Unknown labels match no selector, because it may be a grant's limit. */
     List<String> absentMembers(Optional<Selector> selector) {
         return unreachable.selectedBy(
                 selector.map(one -> one.restrict(List.of())).orElse(List.of()),
-                context().host().links()::revocationsOf);
+                context().host().links()::revocationsOf,
+                selector.isPresent());
     }
 }

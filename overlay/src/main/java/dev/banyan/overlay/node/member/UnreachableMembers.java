@@ -57,8 +57,11 @@ public final class UnreachableMembers {
     /**
      * The sorted names of the failed members that {@code recipients} would select, according to the last labels of those members. Includes those that
      * failed since the last poll and the {@link StoppedMembers}, and omits revoked ones, which will not return.
+     *
+     * @param needsKnownLabels whether to omit the members whose labels are unknown, which otherwise match any label
      */
-    List<String> selectedBy(List<String> recipients, Function<String, List<Revocation>> revocations) {
+    List<String> selectedBy(
+            List<String> recipients, Function<String, List<Revocation>> revocations, boolean needsKnownLabels) {
         Stream<LostMember> lostSinceLastPoll = members.hasVanished()
                 ? members.vanished().stream()
                         .map(node ->
@@ -66,6 +69,7 @@ public final class UnreachableMembers {
                 : Stream.empty();
         return Stream.of(lost.all().stream(), lostSinceLastPoll, stopped.refresh(Instant.now()).stream())
                 .flatMap(Function.identity())
+                .filter(member -> !needsKnownLabels || member.labels().isPresent())
                 .filter(member -> Recipients.maySelect(recipients, member.name(), member.labels()))
                 .filter(member -> !isRevoked(member, revocations.apply(member.name())))
                 .map(LostMember::name)

@@ -9,6 +9,7 @@ import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.ClientDeployments;
+import dev.banyan.overlay.deploy.Requester;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.access.Permissions;
@@ -31,8 +32,13 @@ final class RemoteDeployments {
     }
 
     static Route actions(RemoteRequest request) {
-        ClientDeployments view = verificationView(request).onBehalfOf(request.requester(UnaryOperator.identity()));
-        return onSuccess(view.actions(request.name()), Responses::ok);
+        ClientDeployments view = view(request, true);
+        Caller caller = request.caller();
+        view.history(request.name()).stream()
+                .limit(1)
+                .forEach(head -> caller.requireCovered(request.name(), head.selector()));
+        Requester requester = new Requester(caller.subject(), caller.job(), "", caller.grantSelector());
+        return onSuccess(view.onBehalfOf(requester).actions(request.name()), Responses::ok);
     }
 
     static Route status(RemoteRequest request) {

@@ -35,6 +35,7 @@ import dev.banyan.server.admin.routes.ApiRoute.LocalRule;
 import dev.banyan.server.mirror.pushed.PushedName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
@@ -245,7 +246,10 @@ final class RouteTable {
             Function<RemoteRequest, ClientDeployments> remoteView) {
         DeploymentRoutes.Command conditional = (deployments, request) -> command.start(
                 request.query()
-                        .text(DeploymentRoutes.EXPECT)
+                        .parsed(
+                                DeploymentRoutes.EXPECT,
+                                "the ID of a generation, or the 'expect' of its actions",
+                                text -> Optional.of(text).filter(given -> !given.isEmpty()))
                         .map(deployments::expecting)
                         .orElse(deployments),
                 request);

@@ -182,9 +182,12 @@ public final class DeploymentClient {
                 deploymentPath(name) + "/" + verb + environmentQuery() + condition, request, DeploymentReport.class);
     }
 
-    /** Identifies the state of a deployment; empty for any error response, as from a node too old for conditional commands. */
+    /** Identifies the state of a deployment; empty if the node is too old for conditional commands. */
     public Optional<String> currentState(String name) {
-        return getIfOk(deploymentPath(name) + "/actions" + environmentQuery(), DeploymentActions.class)
-                .map(DeploymentActions::expect);
+        Response response = connection.send(deploymentPath(name) + "/actions" + environmentQuery(), null);
+        return response.status() == HttpURLConnection.HTTP_NOT_FOUND
+                        || response.status() == HttpURLConnection.HTTP_BAD_METHOD
+                ? Optional.empty()
+                : Optional.of(connection.read(response, DeploymentActions.class).expect());
     }
 }

@@ -93,6 +93,9 @@ public final class StoreCommand {
                     .forEach(usage ->
                             StorageText.of(usage, console.resultColumns()).forEach(console::print));
         }
+        if (!report.absent().isEmpty()) {
+            console.note("banyan: unreachable: " + Format.names(report.absent()));
+        }
         if (!report.unreported().isEmpty()) {
             throw new CommandFailedException(
                     "no report from " + Format.names(report.unreported()) + ": not responding");

@@ -22,11 +22,11 @@ export class StorageView {
     }
 
     open(parameters) {
-        if (this.#showsAll !== parameters.has("all")) this.#show({ members: {}, unreported: [] });
+        if (this.#showsAll !== parameters.has("all")) this.#show({ members: {}, unreported: [], absent: [] });
         this.#showsAll = this.all.checked = parameters.has("all");
     }
 
-    #show({ members, unreported }) {
+    #show({ members, unreported, absent }) {
         const free = (usage) => Math.min(...usage.disks.map((disk) => disk.freeBytes));
         const fullestFirst = Object.entries(members).sort(([, one], [, other]) => free(one) - free(other));
         const figures = (usage) => [
@@ -34,7 +34,7 @@ export class StorageView {
             [usage.disks.length ? format.bytes(free(usage)) : "–", "figure"],
             [usage.disks.some((disk) => disk.freeBytes < disk.reserveBytes) ? "full" : "", "bad"],
         ];
-        this.members.rows([...unreported.map((name) => [name]), ...fullestFirst], ([name]) => name, ([name, usage]) => [
+        this.members.rows([...[...new Set([...unreported, ...absent])].map((name) => [name]), ...fullestFirst], ([name]) => name, ([name, usage]) => [
             [name, "name"],
             ...(usage ? figures(usage) : [["–", "figure"], ["–", "figure"], ["unreachable", "bad"]]),
         ]);

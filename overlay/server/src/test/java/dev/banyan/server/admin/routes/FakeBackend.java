@@ -707,6 +707,6 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
                 (proxy, method, arguments) -> CompletableFuture.completedStage(
                         method.getName().equals("prune")
                                 ? new PruneReport(true, 0, 0, List.of(), List.of())
-                                : new StorageReport(new TreeMap<>(), List.of())));
+                                : new StorageReport(new TreeMap<>(), List.of(), List.of())));
     }
 }
