@@ -22,13 +22,13 @@ class TransfersCommandTest extends AdminCommandTest {
                     + "\"duplicateBytes\":200000,\"rejectedChunks\":0,\"bytesSent\":257400000,\"limitBitsPerSecond\":40000000,\"links\":2,\"longestStallMillis\":12.5,"
                     + "\"detail\":\"\",\"outcome\":\"PARTIAL\","
                     + "\"receivers\":{\"members\":3,\"verified\":2,\"failed\":1,\"verifiedBytes\":257400000,\"hooksRunning\":0,\"hooksFailed\":0},\"directory\":false,\"growing\":false,\"rollback\":false,\"hook\":null,"
-                    + SAVINGS + "}";
+                    + SAVINGS + ",\"percent\":66}";
     private static final String FAILED =
             "{\"id\":\"node-22/17/1\",\"source\":\"node-22\",\"fileName\":\"a\",\"fileBytes\":1000,"
                     + "\"verifiedBytes\":999,\"resumedBytes\":500,\"state\":\"FAILED\",\"bytesReceived\":499,"
                     + "\"duplicateBytes\":0,\"rejectedChunks\":0,\"bytesSent\":0,\"limitBitsPerSecond\":0,\"links\":0,\"longestStallMillis\":0.0,"
                     + "\"detail\":\"no space left\",\"outcome\":null,\"receivers\":null,\"directory\":false,\"growing\":false,\"rollback\":false,\"hook\":null,"
-                    + SAVINGS + "}";
+                    + SAVINGS + ",\"percent\":99}";
 
     private static final String SENT =
             "{\"id\":\"node-1/17/1\",\"fileName\":\"a\",\"fileBytes\":1,\"members\":1,\"verified\":0,"
