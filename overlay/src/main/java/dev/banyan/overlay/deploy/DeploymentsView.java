@@ -382,7 +382,7 @@ record DeploymentsView(
                 status.members().stream().map(DeploymentStatus.Member::name).toList();
         return withNotesAndVerification(
                 status,
-                UnreachableNote.CATCH_UP.appendTo(notes, context.host().unreachableMembers(), listed),
+                UnreachableNote.CATCH_UP.appendTo(notes, context.host().unreachableMembers(status.generation().selector()), listed),
                 status.verification());
     }
 

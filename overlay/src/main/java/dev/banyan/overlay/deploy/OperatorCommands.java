@@ -165,7 +165,7 @@ final class OperatorCommands {
                                     survey.membersIn(Report.State.REFUSED),
                                     UnreachableNote.CATCH_UP.appendTo(
                                             notes(request, build),
-                                            context.host().unreachableMembers(),
+                                            context.host().unreachableMembers(request.selector()),
                                             offline)));
                 }));
     }

@@ -95,6 +95,10 @@ class UnreachableWarningsTest {
             assertThat(Await.result(deployments.plan(file, "app", DeployOptions.defaults()), SOON)
                             .notes())
                     .containsExactly(CATCH_UP);
+            DeployOptions onlyWeb = DeployOptions.defaults().withSelector(Selector.parse("host=web"));
+            assertThat(Await.result(deployments.plan(file, "app", onlyWeb), SOON).notes())
+                    .as("a client that is limited to other members must not learn the name")
+                    .isEmpty();
             DeploymentStatus started = Await.result(deployments.deploy(file, "app", DeployOptions.defaults()), SOON);
             assertThat(List.of(
                             started,
@@ -117,7 +121,7 @@ class UnreachableWarningsTest {
         try (Nodes nodes = new Nodes(directory).startAll(List.of("a", "b"), settings -> settings)) {
             GroupMember group = (GroupMember) nodes.party("g").at("a");
             nodes.node("b").crash();
-            await().until(() -> !group.unreachableMembers().names().isEmpty());
+            await().until(() -> !group.unreachableMembers().names("").isEmpty());
 
             assertThat(group.send(nodes.file("file", 100)).waitFor(SOON).missing())
                     .extracting(MemberResult::member)

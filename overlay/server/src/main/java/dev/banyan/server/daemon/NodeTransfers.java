@@ -1,5 +1,7 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.overlay.files.release.store.StoredImages;
+
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
@@ -97,7 +99,13 @@ final class NodeTransfers implements TransferBackend {
                 // Only a rollback is a directory of 0 bytes; a sent directory has at least its manifest.
                 t.isDirectory() && t.fileBytes() == 0,
                 t.hook().map(HookLine::of).orElse(null),
-                group.savings(t.id()).orElse(Savings.NONE));
+                group.savings(t.id()).orElse(Savings.NONE),
+                t.isDirectory() && group.history().isSupply(TransferId.parse(t.id())) ? describeSupply(t.fileName()) : null);
+    }
+
+    private static String describeSupply(String transferName) {
+        String name = transferName.replaceFirst("@[^@]*$", "");
+        return StoredImages.isRepositoryName(name) ? "image " + StoredImages.readableName(name) : "version of " + name;
     }
 
     @Override

@@ -7,8 +7,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The warning that a report omits unreachable members. Their labels are no longer known, so the node cannot tell
- * whether the command's selector matches them.
+ * The warning that a report omits unreachable members, which the command's selector may match.
  */
 public enum UnreachableNote {
     /** For deployments and pushed images. */

@@ -32,8 +32,8 @@ public interface DeployHost {
     /** The names of the members that failed or were cut off within {@code banyan.state.grace}. */
     List<String> vanishedMembers();
 
-    /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
-    List<String> unreachableMembers();
+    /** The sorted names of the members that failed in the last 24 hours and are no longer in the group, unless their last labels do not match the selector. */
+ List<String> unreachableMembers(String selector);
 
     /** The sorted names of the failed or stopped members whose last labels match a selector; the empty one matches all. */
     List<String> absentMembers(String selector);

@@ -137,6 +137,12 @@ public final class TransferHistory {
                 .or(() -> Optional.ofNullable(unannounced.get(id)).map(Supplier::get));
     }
 
+    /** Whether a transfer supplies a stored version to the members that have requested it. */
+    public synchronized boolean isSupply(TransferId id) {
+        TransferEntry entry = entries.get(id);
+        return entry != null && entry.header().kind().isSupply();
+    }
+
     /** The status of each recipient; empty unless this node is the source. */
     public synchronized List<RecipientStatus> recipients(TransferId id) {
         return Optional.ofNullable(entries.get(id))

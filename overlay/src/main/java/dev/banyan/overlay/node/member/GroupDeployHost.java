@@ -51,8 +51,7 @@ record GroupDeployHost(MemberFeatures member) implements DeployHost {
     }
 
     @Override
-    public List<String> unreachableMembers() {
-        return member.unreachable.names();
+    public List<String> unreachableMembers(String selector) { return member.unreachable.names(selector);
     }
 
     @Override

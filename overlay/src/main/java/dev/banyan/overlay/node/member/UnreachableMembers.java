@@ -1,5 +1,7 @@
 package dev.banyan.overlay.node.member;
 
+import dev.banyan.overlay.Selector;
+
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.engine.bulk.disk.DiskPool;
 import dev.banyan.overlay.engine.state.Tables;
@@ -47,9 +49,16 @@ public final class UnreachableMembers {
         this.lost = new LostMembers(file.map(LostMembersFile::read).orElse(List.of()), members::lastLabels);
     }
 
-    /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
-    public List<String> names() {
-        return lost.names().stream()
+    /**
+     * The sorted names of the members that failed in the last 24 hours and are no longer in the group.
+     *
+     * @param selector omits the members whose last labels are known and do not match; empty for all
+     */
+    public List<String> names(String selector) {
+        List<String> criteria = selector.isEmpty() ? List.of() : Selector.parse(selector).restrict(List.of());
+        return lost.all().stream()
+                .filter(member -> Recipients.maySelect(criteria, member.name(), member.labels()))
+                .map(LostMember::name)
                 .filter(name -> !members.names().contains(name))
                 .toList();
     }

@@ -1,5 +1,7 @@
 package dev.banyan.server.admin.image;
 
+import java.util.function.Function;
+
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.SpaceClaim;
@@ -39,17 +41,17 @@ public final class NodeImages implements ImageBackend {
     private static final int MESSAGE_CHARS_MAX = 1000;
 
     private final ImageCommands commands;
-    private final Supplier<List<String>> unreachable;
+    private final Function<String, List<String>> unreachable;
     private final Path uploadDirectory;
     private final DiskBudget budget;
 
     /**
      * Deletes the uploads that an earlier run has left in the state directory.
      *
-     * @param unreachable the names of the members that have failed and not returned
+     * @param unreachable maps a selector to the names of the failed members that it may match
      */
     public NodeImages(
-            ImageCommands commands, Path stateDirectory, DiskBudget budget, Supplier<List<String>> unreachable) {
+            ImageCommands commands, Path stateDirectory, DiskBudget budget, Function<String, List<String>> unreachable) {
         this.budget = budget;
         this.unreachable = unreachable;
         this.commands = commands;
@@ -158,7 +160,7 @@ public final class NodeImages implements ImageBackend {
         PushReport withoutSavings = new PushReport(
                 toImageLines(images),
                 List.of(),
-                UnreachableNote.CATCH_UP.appendTo(List.of(), unreachable.get(), states.keySet()),
+                UnreachableNote.CATCH_UP.appendTo(List.of(), unreachable.apply(images.getFirst().push().selector()), states.keySet()),
                 members,
                 null);
         if (states.values().stream().anyMatch(state -> state.kind() == ImageState.Kind.FETCHING)) {

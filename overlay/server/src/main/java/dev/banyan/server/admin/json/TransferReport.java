@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param hook the state of this node's post-receive hook; null if none runs. The hook affects neither {@code state} nor
  *     {@code outcome}
  * @param savings the bytes that this node did not have to receive; on the source, the sum over all recipients that have the file
+ * @param supplies the content that members have requested, such as {@code version of shop} or {@code image app}; null for a send or a download
  */
 public record TransferReport(
         String id,
@@ -55,24 +56,9 @@ public record TransferReport(
         boolean growing,
         boolean rollback,
         @Nullable HookLine hook,
-        Savings savings) {
-
-    /** The name of a transfer that supplies a version, as {@code ReceivedDirectories.supplyName} forms it. */
-    private static final Pattern SUPPLY = Pattern.compile("(.+)@[0-9a-f]{9}");
-
-    /** What members fetch by this transfer, such as {@code version of shop} or {@code image app}; null for a send or a download. */
-    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    public @Nullable String supplies() {
-        Matcher supply = SUPPLY.matcher(fileName);
-        if (!directory || !supply.matches()) {
-            return null;
-        }
-        String name = supply.group(1);
-        return StoredImages.isRepositoryName(name) ? "image " + StoredImages.readableName(name) : "version of " + name;
-    }
-
-    /** The progress, rounded down: on the source, the average of all recipients, including failed ones. Null if it is undefined. */
+        Savings savings,
+ @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String supplies) {
+/** The progress, rounded down: on the source, the average of all recipients, including failed ones. Null if it is undefined. */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     public @Nullable Long percent() {
         if (growing || (receivers != null && receivers.members() == 0)) {
