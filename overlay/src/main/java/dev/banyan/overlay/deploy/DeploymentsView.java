@@ -382,7 +382,10 @@ record DeploymentsView(
                 status.members().stream().map(DeploymentStatus.Member::name).toList();
         return withNotesAndVerification(
                 status,
-                UnreachableNote.CATCH_UP.appendTo(notes, context.host().unreachableMembers(status.generation().selector()), listed),
+                UnreachableNote.CATCH_UP.appendTo(
+                        notes,
+                        context.host().unreachableMembers(status.generation().selector()),
+                        listed),
                 status.verification());
     }
 

@@ -49,7 +49,8 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                     "the members know a later state; if this persists, list all deployers in banyan.deploy.from on this node";
         } else if (head.phase().isAdvancing() && !isDriverActive()) {
             state = DeploymentState.PAUSED;
-            reason = "its driver " + head.progress().turn().driver() + " has stopped or does not respond; another deployer, if there is one, takes over within 30 s";
+            reason = "its driver " + head.progress().turn().driver()
+                    + " has stopped or does not respond; another deployer, if there is one, takes over within 30 s";
         } else if (head.reverts() && !isSettled) {
             state = DeploymentState.ROLLING_BACK;
         } else if (head.phase() == Progress.Phase.HELD && !isDriverActive()) {

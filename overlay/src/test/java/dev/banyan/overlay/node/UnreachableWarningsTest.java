@@ -96,7 +96,8 @@ class UnreachableWarningsTest {
                             .notes())
                     .containsExactly(CATCH_UP);
             DeployOptions onlyWeb = DeployOptions.defaults().withSelector(Selector.parse("host=web"));
-            assertThat(Await.result(deployments.plan(file, "app", onlyWeb), SOON).notes())
+            assertThat(Await.result(deployments.plan(file, "app", onlyWeb), SOON)
+                            .notes())
                     .as("a client that is limited to other members must not learn the name")
                     .isEmpty();
             DeploymentStatus started = Await.result(deployments.deploy(file, "app", DeployOptions.defaults()), SOON);

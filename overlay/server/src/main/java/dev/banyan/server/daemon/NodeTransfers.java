@@ -1,7 +1,5 @@
 package dev.banyan.server.daemon;
 
-import dev.banyan.overlay.files.release.store.StoredImages;
-
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
@@ -14,6 +12,7 @@ import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.release.store.StoredImages;
 import dev.banyan.overlay.group.status.JsonNumbers;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.member.GroupMember;
@@ -100,7 +99,9 @@ final class NodeTransfers implements TransferBackend {
                 t.isDirectory() && t.fileBytes() == 0,
                 t.hook().map(HookLine::of).orElse(null),
                 group.savings(t.id()).orElse(Savings.NONE),
-                t.isDirectory() && group.history().isSupply(TransferId.parse(t.id())) ? describeSupply(t.fileName()) : null);
+                t.isDirectory() && group.history().isSupply(TransferId.parse(t.id()))
+                        ? describeSupply(t.fileName())
+                        : null);
     }
 
     private static String describeSupply(String transferName) {

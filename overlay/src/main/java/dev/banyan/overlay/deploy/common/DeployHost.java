@@ -33,7 +33,7 @@ public interface DeployHost {
     List<String> vanishedMembers();
 
     /** The sorted names of the members that failed in the last 24 hours and are no longer in the group, unless their last labels do not match the selector. */
- List<String> unreachableMembers(String selector);
+    List<String> unreachableMembers(String selector);
 
     /** The sorted names of the failed or stopped members whose last labels match a selector; the empty one matches all. */
     List<String> absentMembers(String selector);

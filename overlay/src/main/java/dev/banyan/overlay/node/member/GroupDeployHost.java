@@ -51,7 +51,8 @@ record GroupDeployHost(MemberFeatures member) implements DeployHost {
     }
 
     @Override
-    public List<String> unreachableMembers(String selector) { return member.unreachable.names(selector);
+    public List<String> unreachableMembers(String selector) {
+        return member.unreachable.names(selector);
     }
 
     @Override

@@ -1,8 +1,7 @@
 package dev.banyan.overlay.node.member;
 
-import dev.banyan.overlay.Selector;
-
 import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.engine.bulk.disk.DiskPool;
 import dev.banyan.overlay.engine.state.Tables;
 import dev.banyan.overlay.group.Recipients;
@@ -55,7 +54,8 @@ public final class UnreachableMembers {
      * @param selector omits the members whose last labels are known and do not match; empty for all
      */
     public List<String> names(String selector) {
-        List<String> criteria = selector.isEmpty() ? List.of() : Selector.parse(selector).restrict(List.of());
+        List<String> criteria =
+                selector.isEmpty() ? List.of() : Selector.parse(selector).restrict(List.of());
         return lost.all().stream()
                 .filter(member -> Recipients.maySelect(criteria, member.name(), member.labels()))
                 .map(LostMember::name)

@@ -1,7 +1,5 @@
 package dev.banyan.server.admin.image;
 
-import java.util.function.Function;
-
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.SpaceClaim;
@@ -33,7 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** Executes the admin API's requests about pushed images. Thread-safe. */
 public final class NodeImages implements ImageBackend {
@@ -51,7 +49,10 @@ public final class NodeImages implements ImageBackend {
      * @param unreachable maps a selector to the names of the failed members that it may match
      */
     public NodeImages(
-            ImageCommands commands, Path stateDirectory, DiskBudget budget, Function<String, List<String>> unreachable) {
+            ImageCommands commands,
+            Path stateDirectory,
+            DiskBudget budget,
+            Function<String, List<String>> unreachable) {
         this.budget = budget;
         this.unreachable = unreachable;
         this.commands = commands;
@@ -160,7 +161,8 @@ public final class NodeImages implements ImageBackend {
         PushReport withoutSavings = new PushReport(
                 toImageLines(images),
                 List.of(),
-                UnreachableNote.CATCH_UP.appendTo(List.of(), unreachable.apply(images.getFirst().push().selector()), states.keySet()),
+                UnreachableNote.CATCH_UP.appendTo(
+                        List.of(), unreachable.apply(images.getFirst().push().selector()), states.keySet()),
                 members,
                 null);
         if (states.values().stream().anyMatch(state -> state.kind() == ImageState.Kind.FETCHING)) {

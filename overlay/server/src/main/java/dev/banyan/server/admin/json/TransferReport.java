@@ -3,9 +3,6 @@ package dev.banyan.server.admin.json;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.banyan.overlay.Savings;
-import dev.banyan.overlay.files.release.store.StoredImages;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +54,8 @@ public record TransferReport(
         boolean rollback,
         @Nullable HookLine hook,
         Savings savings,
- @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String supplies) {
-/** The progress, rounded down: on the source, the average of all recipients, including failed ones. Null if it is undefined. */
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String supplies) {
+    /** The progress, rounded down: on the source, the average of all recipients, including failed ones. Null if it is undefined. */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     public @Nullable Long percent() {
         if (growing || (receivers != null && receivers.members() == 0)) {

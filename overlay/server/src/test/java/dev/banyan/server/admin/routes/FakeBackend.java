@@ -132,8 +132,11 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
             null,
             false,
             false,
-            false, null, null, null);
- static final TransferMembers MEMBERS = new TransferMembers(
+            false,
+            null,
+            null,
+            null);
+    static final TransferMembers MEMBERS = new TransferMembers(
             TRANSFER, List.of(new TransferMembers.Member("node-3", "RECEIVING", 500, "", null)), null, null);
     static final JournalEntry ENTRY = new JournalEntry(
             "2024-01-01T12:00:01.123Z",
