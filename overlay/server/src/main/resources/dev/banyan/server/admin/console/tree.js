@@ -281,7 +281,7 @@ export class TreeView {
         else if (event.key === "ArrowLeft") to = at.parent;
         else if (event.key === "ArrowRight" && !at.open) this.#toggle(at.member.name);
         else if (event.key === "ArrowRight") to = at.member.children[0]?.name;
-        else if (event.key === "Home") to = rows[0];
+        else if (event.key === "Home") to = this.#group.roots[0]?.name ?? rows[0];
         else if (event.key === "End") to = rows.at(-1);
         else if (event.key === "Enter" || event.key === " ") to = at.member.name;
         else return;
