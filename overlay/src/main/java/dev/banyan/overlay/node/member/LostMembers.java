@@ -86,11 +86,6 @@ final class LostMembers {
         return lost.isEmpty();
     }
 
-    /** Returns the names of the lost members, sorted. */
-    synchronized List<String> names() {
-        return lost.keySet().stream().sorted().toList();
-    }
-
     /** Returns the lost members, sorted by name. */
     synchronized List<LostMember> all() {
         return lost.values().stream()
