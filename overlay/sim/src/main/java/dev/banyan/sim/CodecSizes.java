@@ -11,7 +11,9 @@ import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.overlay.net.link.handshake.HandshakeSizes;
 import dev.banyan.tree.actor.CborCodec;
+import dev.banyan.tree.actor.TreeMessageSize;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.function.Supplier;
@@ -32,6 +34,11 @@ public final class CodecSizes implements WireSizes {
      * thousands of links at about the same time. It needs no lock, because a race only causes a miss.
      */
     private final @Nullable CachedSize[] sizeCache = new CachedSize[CACHE_SLOTS];
+
+    @Override
+    public int treeMessage(TreeMessage message) {
+        return TreeMessageSize.of(message);
+    }
 
     @Override
     public int transferMessage(TransferMessage message) {

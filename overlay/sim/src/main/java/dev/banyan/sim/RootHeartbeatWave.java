@@ -29,8 +29,6 @@ final class RootHeartbeatWave {
     /** The metrics count every beacon with the size of this typical one. The size of a real one varies slightly. */
     private static final RootHeartbeat SAMPLE_BEACON = new RootHeartbeat(1_000, 100_000_000, 0);
 
-    private static final int SAMPLE_BYTES = SimWire.FRAME_HEADER_BYTES + SAMPLE_BEACON.wireBytes();
-
     /**
      * A sender's stream, and the root whose heartbeats it carries. Each root numbers its own heartbeats. A stream
      * therefore ends when its sender's root changes, and never reaches a node that has another root.
@@ -38,6 +36,7 @@ final class RootHeartbeatWave {
     private record SenderStream(RootHeartbeatStream stream, Optional<NodeId> root) {}
 
     private final SimGroup group;
+    private final int sampleBytes;
     private final long timeoutNanos;
     private final TreeMap<NodeId, SenderStream> streams = new TreeMap<>();
     /** The indices of the nodes that follow a stream and whose children the next heartbeat must visit. */
@@ -54,8 +53,9 @@ final class RootHeartbeatWave {
     /** The root from which the current heartbeat originates. */
     private Optional<NodeId> root = Optional.empty();
 
-    RootHeartbeatWave(SimGroup group, AttachSettings settings) {
+    RootHeartbeatWave(SimGroup group, AttachSettings settings, WireSizes sizes) {
         this.group = group;
+        this.sampleBytes = SimWire.FRAME_HEADER_BYTES + sizes.treeMessage(SAMPLE_BEACON);
         this.timeoutNanos = settings.beaconTimeout().toNanos();
     }
 
@@ -199,10 +199,10 @@ final class RootHeartbeatWave {
     private void addCountedRate(SimNode from, SimNode to, double perSecondDelta) {
         Simulation simulation = group.simulation();
         if (group.nodeAt(from.index()) == from) {
-            simulation.addSendRate(from.index(), SAMPLE_BEACON, SAMPLE_BYTES, perSecondDelta);
+            simulation.addSendRate(from.index(), SAMPLE_BEACON, sampleBytes, perSecondDelta);
         }
         if (group.nodeAt(to.index()) == to) {
-            simulation.addReceiveRate(to.index(), SAMPLE_BEACON, SAMPLE_BYTES, perSecondDelta);
+            simulation.addReceiveRate(to.index(), SAMPLE_BEACON, sampleBytes, perSecondDelta);
         }
     }
 }

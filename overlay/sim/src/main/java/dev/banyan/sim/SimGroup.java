@@ -97,7 +97,7 @@ public final class SimGroup {
         this.sharedContext = new SimNode.SharedContext(
                 this::onTreeEvent,
                 simulation::isCalm,
-                new RootHeartbeatWave(this, settings.attach()),
+                new RootHeartbeatWave(this, settings.attach(), sizes),
                 this::indexOf,
                 starting -> starting.newLive(messageBoundaries, receipts),
                 sizes,

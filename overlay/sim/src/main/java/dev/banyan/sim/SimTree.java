@@ -327,7 +327,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     @Override
     public void sendMail(NodeId to, TreeMessage message) {
         SimWire.Mail mail = new SimWire.Mail(shell.id, to, message);
-        shell.addEffect(new SimEffect.SendDatagram(indexOf.applyAsInt(to), mail, mail.bytes()));
+        shell.addEffect(new SimEffect.SendDatagram(indexOf.applyAsInt(to), mail, mail.bytes(shell.sizes)));
     }
 
     @Override
@@ -339,7 +339,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         if (message instanceof AttachMessage.RootHeartbeat beacon && simLinks.isResting(treeLink.linkId)) {
             beacons.sendToSubtree(shell.id, treeLink.peer, beacon);
         } else {
-            simLinks.send(treeLink.linkId, message, SimWire.FRAME_HEADER_BYTES + message.wireBytes());
+            simLinks.send(treeLink.linkId, message, SimWire.FRAME_HEADER_BYTES + shell.sizes.treeMessage(message));
         }
     }
 

@@ -37,8 +37,8 @@ sealed interface SimWire {
         /** The approximate overhead of a message on a mail link: the frame header, the group and TLS. */
         static final int OVERHEAD_BYTES = 32;
 
-        int bytes() {
-            return OVERHEAD_BYTES + WireBytes.RECORD + from.wireBytes() + to.wireBytes() + message.wireBytes();
+        int bytes(WireSizes sizes) {
+            return OVERHEAD_BYTES + WireBytes.RECORD + from.wireBytes() + to.wireBytes() + sizes.treeMessage(message);
         }
     }
 

@@ -5,11 +5,15 @@ import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeMessage;
 
 /**
  * The payload sizes of messages, in bytes without the frame header. Decouples the simulated node from the real codecs.
  */
 public interface WireSizes {
+    /** The size of a message of a tree protocol. */
+    int treeMessage(TreeMessage message);
+
     /** The size of a control message about file transfers. */
     int transferMessage(TransferMessage message);
 

@@ -40,7 +40,7 @@ class CodecSizesTest {
                 .encode(new TreeMail(FROM, TO, message))
                 .length;
         int length = Integer.BYTES;
-        assertThat(new SimWire.Mail(FROM, TO, message).bytes())
+        assertThat(new SimWire.Mail(FROM, TO, message).bytes(sizes))
                 .isEqualTo(length + EnvelopeBuffer.MetadataContainerAndLiteralSectionOffset() + written);
     }
 

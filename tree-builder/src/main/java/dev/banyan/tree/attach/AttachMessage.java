@@ -5,7 +5,6 @@ import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeMessage;
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,10 +41,6 @@ public sealed interface AttachMessage extends TreeMessage {
         Assignment(NodeId child, NodeId target, String dataAddress) {
             this(child, target, Optional.of(dataAddress).filter(address -> !address.isEmpty()));
         }
-
-        int wireBytes() {
-            return WireBytes.RECORD + child.wireBytes() + target.wireBytes() + WireBytes.of(dataAddress, WireBytes::of);
-        }
     }
 
     /**
@@ -58,13 +53,6 @@ public sealed interface AttachMessage extends TreeMessage {
         public ProbeRequest(long sequence) {
             this(sequence, Optional.empty());
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.ProbeRequest")
-                    + WireBytes.of(sequence)
-                    + WireBytes.of(natSite, Site::wireBytes);
-        }
     }
 
     /**
@@ -73,15 +61,7 @@ public sealed interface AttachMessage extends TreeMessage {
      * @param localPeers members of the sender's subtree that may be on the receiver's local network; present only if
      *     the receiver is behind NAT
      */
-    record ProbeReply(long sequence, Position position, Optional<List<NodeId>> localPeers) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.ProbeReply")
-                    + WireBytes.of(sequence)
-                    + position.wireBytes()
-                    + WireBytes.of(localPeers, peers -> WireBytes.of(peers));
-        }
-    }
+    record ProbeReply(long sequence, Position position, Optional<List<NodeId>> localPeers) implements AttachMessage {}
 
     /**
      * Asks the receiver to accept the sender as a child.
@@ -110,20 +90,6 @@ public sealed interface AttachMessage extends TreeMessage {
         Optional<NodeId> childToMoveBelow() {
             return offers.isPresent() ? Optional.empty() : displaces;
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.AttachRequest")
-                    + WireBytes.of(sequence)
-                    + child.wireBytes()
-                    + WireBytes.of(attachNumber)
-                    + WireBytes.of(rttNanos)
-                    + WireBytes.of(urgency)
-                    + WireBytes.of(subtreeSize)
-                    + WireBytes.of(displaces, NodeId::wireBytes)
-                    + WireBytes.of(offers, NodeId::wireBytes)
-                    + WireBytes.of(lastResort, _ -> WireBytes.FLAG);
-        }
     }
 
     /**
@@ -131,74 +97,29 @@ public sealed interface AttachMessage extends TreeMessage {
      * expires. If the request came in the handshake of a link, that link is used instead.
      */
     record AttachAccepted(long sequence, long reservation, String dataAddress, Position position)
-            implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.AttachAccepted")
-                    + WireBytes.of(sequence)
-                    + WireBytes.of(reservation)
-                    + WireBytes.of(dataAddress)
-                    + position.wireBytes();
-        }
-    }
+            implements AttachMessage {}
 
     /** Responds that the sender has no free slot, and lists its children in ordinary slots, nearest to it first. */
     record AttachRedirected(long sequence, Position position, List<ChildHint> children) implements AttachMessage {
         public AttachRedirected {
             children = List.copyOf(children);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.AttachRedirected")
-                    + WireBytes.of(sequence)
-                    + position.wireBytes()
-                    + WireBytes.of(children, ChildHint::wireBytes);
-        }
     }
 
     /** Refuses an attach request and states the reason. */
-    record AttachRefused(long sequence, Refusal refusal, Position position) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.AttachRefused")
-                    + WireBytes.of(sequence)
-                    + WireBytes.of(refusal)
-                    + position.wireBytes();
-        }
-    }
+    record AttachRefused(long sequence, Refusal refusal, Position position) implements AttachMessage {}
 
     /** Releases a reservation that the requester no longer needs. */
-    record AttachCancelled(long reservation) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.AttachCancelled") + WireBytes.of(reservation);
-        }
-    }
+    record AttachCancelled(long reservation) implements AttachMessage {}
 
     /** Announces a root and asks which root the receiver follows. */
-    record RootProbe(Member root) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.RootProbe") + root.wireBytes();
-        }
-    }
+    record RootProbe(Member root) implements AttachMessage {}
 
     /** Names the root that the sender follows, or a higher-ranked root that the sender has learned of. */
-    record RootReply(Member root) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.RootReply") + root.wireBytes();
-        }
-    }
+    record RootReply(Member root) implements AttachMessage {}
 
     /** Notifies the root's designated successor that the root is leaving. The successor takes over immediately. */
-    record Abdicated(long sequence) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.Abdicated") + WireBytes.of(sequence);
-        }
-    }
+    record Abdicated(long sequence) implements AttachMessage {}
 
     /**
      * Shows that the root is alive. Each member forwards this message to its children. It is sent frequently, so it
@@ -208,15 +129,7 @@ public sealed interface AttachMessage extends TreeMessage {
      * @param heldNanos the heartbeat's age if a member stored it and resent it later, for example to a new child; 0 if
      *     every member forwarded it on arrival
      */
-    record RootHeartbeat(long number, long delayNanos, long heldNanos) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.Beacon")
-                    + WireBytes.of(number)
-                    + WireBytes.of(delayNanos)
-                    + WireBytes.of(heldNanos);
-        }
-    }
+    record RootHeartbeat(long number, long delayNanos, long heldNanos) implements AttachMessage {}
 
     /**
      * Announces the sender's root and its path from that root. Sent on a new link and after each change.
@@ -226,14 +139,6 @@ public sealed interface AttachMessage extends TreeMessage {
     record AncestorPath(Member root, Optional<Member> successor, List<NodeId> path) implements AttachMessage {
         public AncestorPath {
             path = List.copyOf(path);
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.Lineage")
-                    + root.wireBytes()
-                    + WireBytes.of(successor, Member::wireBytes)
-                    + WireBytes.of(path);
         }
     }
 
@@ -245,12 +150,7 @@ public sealed interface AttachMessage extends TreeMessage {
      * @param gone whether the process of the lost parent is known to be dead
      * @param searchingNanos the duration of the search so far
      */
-    record Adrift(NodeId lost, boolean gone, long searchingNanos) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.Adrift") + lost.wireBytes() + WireBytes.FLAG + WireBytes.of(searchingNanos);
-        }
-    }
+    record Adrift(NodeId lost, boolean gone, long searchingNanos) implements AttachMessage {}
 
     /**
      * Reports changes in the sender's subtree to its parent.
@@ -268,16 +168,6 @@ public sealed interface AttachMessage extends TreeMessage {
         public Report {
             memberRecords = List.copyOf(memberRecords);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.Report")
-                    + WireBytes.of(memberRecords, MembershipRecord::wireBytes)
-                    + WireBytes.of(slots)
-                    + WireBytes.of(freeSlots)
-                    + coordinate.wireBytes()
-                    + WireBytes.of(subtreeSize, size -> WireBytes.of(size.intValue()));
-        }
     }
 
     /** Assigns each child a new parent in case the sender fails. If child A is assigned to its sibling B, B's entry precedes A's. */
@@ -285,20 +175,10 @@ public sealed interface AttachMessage extends TreeMessage {
         public FailoverPlan {
             assignments = List.copyOf(assignments);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.RescuePlan") + WireBytes.of(assignments, Assignment::wireBytes);
-        }
     }
 
     /** Asks a child to move below {@code target}, in order to free its slot. */
-    record MoveRequested(NodeId target) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.MoveRequested") + target.wireBytes();
-        }
-    }
+    record MoveRequested(NodeId target) implements AttachMessage {}
 
     /**
      * Asks a child to vacate its slot for another member by moving to any free slot.
@@ -307,31 +187,16 @@ public sealed interface AttachMessage extends TreeMessage {
      *     there becomes available when the other member takes the vacated slot, so the child should probe that parent
      *     soon after its move
      */
-    record VacateRequested(NodeId promised) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.VacateRequested") + promised.wireBytes();
-        }
-    }
+    record VacateRequested(NodeId promised) implements AttachMessage {}
 
     /**
      * The sender is leaving the group, so its children follow the failover plan at once. {@code root} says whether the
      * sender is the root; receivers ignore it.
      */
-    record Leaving(boolean root) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.Leaving") + WireBytes.FLAG;
-        }
-    }
+    record Leaving(boolean root) implements AttachMessage {}
 
     /** Notifies the parent that the sender has moved to another parent or, if {@code leaving}, leaves the group. */
-    record Detached(boolean leaving) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.Detached") + WireBytes.FLAG;
-        }
-    }
+    record Detached(boolean leaving) implements AttachMessage {}
 
     /**
      * Announces the interval of the root heartbeats that follow. Sent to a child when the interval changes, and to a
@@ -353,13 +218,6 @@ public sealed interface AttachMessage extends TreeMessage {
                 throw new IllegalArgumentException("invalid heartbeat interval: " + intervalNanos + " ns");
             }
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.Pace")
-                    + WireBytes.of(intervalNanos)
-                    + WireBytes.of(dataOnly, _ -> WireBytes.FLAG);
-        }
     }
 
     /**
@@ -374,11 +232,6 @@ public sealed interface AttachMessage extends TreeMessage {
         public Active() {
             this(Optional.empty());
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.Active") + WireBytes.of(dataOnly, _ -> WireBytes.FLAG);
-        }
     }
 
     /**
@@ -386,10 +239,5 @@ public sealed interface AttachMessage extends TreeMessage {
      *
      * @param knownSize the number of members that the sender knows in that subtree, including the child
      */
-    record ReportAgain(int knownSize) implements AttachMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("A.ReportAgain") + WireBytes.of(knownSize);
-        }
-    }
+    record ReportAgain(int knownSize) implements AttachMessage {}
 }

@@ -3,7 +3,6 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.Optional;
 
 /**
@@ -34,16 +33,5 @@ public record ChildHint(
                 freeSlots,
                 coordinate,
                 site);
-    }
-
-    int wireBytes() {
-        return WireBytes.RECORD
-                + child.wireBytes()
-                + WireBytes.of(rttNanos)
-                + WireBytes.of(slots)
-                + WireBytes.of(freeSlots)
-                + WireBytes.of(subtreeSize)
-                + coordinate.wireBytes()
-                + WireBytes.of(site, Site::wireBytes);
     }
 }

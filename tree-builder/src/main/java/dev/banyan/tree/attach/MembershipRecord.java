@@ -2,7 +2,6 @@ package dev.banyan.tree.attach;
 
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.WireBytes;
 import dev.banyan.tree.roster.RosterRecord;
 import java.util.Optional;
 
@@ -31,13 +30,5 @@ public record MembershipRecord(Member member, long attachNumber, Optional<NodeId
     @Override
     public MembershipRecord asEnded() {
         return new MembershipRecord(member, attachNumber, Optional.empty(), false, false);
-    }
-
-    int wireBytes() {
-        return WireBytes.RECORD
-                + member.wireBytes()
-                + WireBytes.of(attachNumber)
-                + WireBytes.of(parent, NodeId::wireBytes)
-                + 2 * WireBytes.FLAG;
     }
 }

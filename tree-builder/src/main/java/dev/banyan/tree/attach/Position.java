@@ -3,7 +3,6 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.Site;
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.Optional;
 
 /**
@@ -26,17 +25,6 @@ public record Position(
         int freeOrphanSlots,
         Coordinate coordinate,
         Optional<Site> site) {
-    int wireBytes() {
-        return WireBytes.RECORD
-                + WireBytes.of(root, Member::wireBytes)
-                + WireBytes.FLAG
-                + WireBytes.of(delayNanos)
-                + WireBytes.of(freeSlots)
-                + WireBytes.of(freeOrphanSlots)
-                + coordinate.wireBytes()
-                + WireBytes.of(site, Site::wireBytes);
-    }
-
     /** Whether the node could accept an attach request of the given urgency. */
     boolean accepts(Urgency urgency) {
         return attached && (urgency == Urgency.ORPHAN ? freeOrphanSlots : freeSlots) > 0;

@@ -1,6 +1,5 @@
 package dev.banyan.tree.latency;
 
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.Collections;
 import java.util.List;
 
@@ -20,7 +19,6 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
     public static final int DIMENSIONS_MAX = 16;
 
     private static final double NANOS_PER_SECOND = 1e9;
-    private static final int SCALAR_COMPONENTS = 3;
 
     public Coordinate {
         seconds = Point.copyOf(seconds);
@@ -67,10 +65,5 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
                     + seconds.size() + " and " + other.seconds.size());
         }
         return point().distance(other.point()) + heightSeconds + other.heightSeconds;
-    }
-
-    /** Returns the encoded size in bytes. */
-    public int wireBytes() {
-        return WireBytes.RECORD + WireBytes.of(seconds.size()) + WireBytes.FLOAT * (seconds.size() + SCALAR_COMPONENTS);
     }
 }

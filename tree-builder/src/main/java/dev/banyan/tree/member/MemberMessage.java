@@ -1,7 +1,6 @@
 package dev.banyan.tree.member;
 
 import dev.banyan.tree.protocol.TreeMessage;
-import dev.banyan.tree.protocol.WireBytes;
 
 /** Messages that members exchange regardless of their tree builder. */
 public sealed interface MemberMessage extends TreeMessage {
@@ -10,10 +9,5 @@ public sealed interface MemberMessage extends TreeMessage {
      *
      * @param protocol the sender's protocol, as named in the settings
      */
-    record BuiltBy(String protocol) implements MemberMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("M.BuiltBy") + WireBytes.of(protocol);
-        }
-    }
+    record BuiltBy(String protocol) implements MemberMessage {}
 }

@@ -69,14 +69,6 @@ public sealed interface MeshMessage extends TreeMessage {
             }
             return true;
         }
-
-        int wireBytes() {
-            return WireBytes.RECORD
-                    + WireBytes.of(sequence)
-                    + WireBytes.of(delayMicros)
-                    + WireBytes.of(cost)
-                    + WireBytes.of(hops, WireBytes::of);
-        }
     }
 
     /**
@@ -85,11 +77,7 @@ public sealed interface MeshMessage extends TreeMessage {
      * @param sequence the member's last known sequence number
      * @param left whether the member left gracefully, in which case routes through it keep working briefly
      */
-    record Gone(NodeId member, long sequence, boolean left) {
-        int wireBytes() {
-            return WireBytes.RECORD + member.wireBytes() + WireBytes.of(sequence) + WireBytes.FLAG;
-        }
-    }
+    record Gone(NodeId member, long sequence, boolean left) {}
 
     /**
      * The periodic update between mesh neighbours.
@@ -139,20 +127,6 @@ public sealed interface MeshMessage extends TreeMessage {
             }
             return true;
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("M.Refresh")
-                    + WireBytes.of(sequence)
-                    + WireBytes.of(echo)
-                    + WireBytes.of(holdMicros)
-                    + WireBytes.of(degree)
-                    + WireBytes.FLAG
-                    + WireBytes.of(digest)
-                    + WireBytes.of(members)
-                    + WireBytes.of(routes, Route::wireBytes)
-                    + WireBytes.of(gone, Gone::wireBytes);
-        }
     }
 
     /** Asks the receiver to be a mesh neighbour; answered by {@link LinkReply}. */
@@ -160,11 +134,6 @@ public sealed interface MeshMessage extends TreeMessage {
         @Override
         public boolean isValid(int maxMembers) {
             return true;
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("M.LinkRequest") + WireBytes.of(purpose);
         }
     }
 
@@ -178,11 +147,6 @@ public sealed interface MeshMessage extends TreeMessage {
         public boolean isValid(int maxMembers) {
             return limit > 0;
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("M.LinkReply") + WireBytes.of(answer) + WireBytes.of(limit);
-        }
     }
 
     /** Notifies the receiver that the sender is not, or is no longer, its mesh neighbour. */
@@ -190,11 +154,6 @@ public sealed interface MeshMessage extends TreeMessage {
         @Override
         public boolean isValid(int maxMembers) {
             return true;
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("M.Unlink");
         }
     }
 
@@ -208,11 +167,6 @@ public sealed interface MeshMessage extends TreeMessage {
         @Override
         public boolean isValid(int maxMembers) {
             return true;
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("M.Probe") + WireBytes.of(nonce) + WireBytes.FLAG + WireBytes.of(digest);
         }
     }
 
@@ -242,16 +196,6 @@ public sealed interface MeshMessage extends TreeMessage {
                 }
             }
             return true;
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("M.ProbeReply")
-                    + WireBytes.of(nonce)
-                    + WireBytes.of(degree)
-                    + WireBytes.of(digest)
-                    + WireBytes.of(members)
-                    + WireBytes.of(costs, WireBytes::of);
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.banyan.tree.nice;
 
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 
 /**
@@ -20,9 +19,5 @@ public record ClusterRoster(int layer, long term, NodeId leader, List<NodeId> me
                 && limits.isValidTerm(term)
                 && !members.isEmpty()
                 && limits.isValidList(members);
-    }
-
-    int wireBytes() {
-        return WireBytes.RECORD + WireBytes.of(layer) + WireBytes.of(term) + leader.wireBytes() + WireBytes.of(members);
     }
 }

@@ -1,6 +1,5 @@
 package dev.banyan.tree.nice;
 
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
@@ -51,14 +50,6 @@ final class Distances extends AbstractList<Integer> implements RandomAccess {
     /** Copies the values into an array of the same length. */
     void copyTo(int[] row) {
         System.arraycopy(micros, 0, row, 0, micros.length);
-    }
-
-    int wireBytes() {
-        int bytes = WireBytes.of(micros.length);
-        for (int value : micros) {
-            bytes += WireBytes.of(value);
-        }
-        return bytes;
     }
 
     @Override

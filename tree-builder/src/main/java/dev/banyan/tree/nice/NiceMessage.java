@@ -45,16 +45,6 @@ public sealed interface NiceMessage extends TreeMessage {
                     && distancesMicros.size() <= limits.maxMembers()
                     && distances().areWithin(NiceLimits.MAX_RTT_MICROS);
         }
-
-        int wireBytes() {
-            return WireBytes.RECORD
-                    + WireBytes.of(layer)
-                    + WireBytes.of(digest)
-                    + WireBytes.of(sequence)
-                    + WireBytes.of(echo)
-                    + WireBytes.of(holdMicros)
-                    + distances().wireBytes();
-        }
     }
 
     /** The heartbeat of a cluster member that is not the leader. */
@@ -62,11 +52,6 @@ public sealed interface NiceMessage extends TreeMessage {
         @Override
         public boolean isValid(NiceLimits limits) {
             return pulse.isValid(limits);
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.HeartBeat") + pulse.wireBytes();
         }
     }
 
@@ -92,15 +77,6 @@ public sealed interface NiceMessage extends TreeMessage {
                     && (above.isEmpty()
                             || (above.get().isValid(limits) && above.get().layer() == pulse.layer() + 1));
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.LeaderHeartBeat")
-                    + pulse.wireBytes()
-                    + WireBytes.of(term)
-                    + WireBytes.of(members)
-                    + WireBytes.of(above, ClusterRoster::wireBytes);
-        }
     }
 
     /** Requests an immediate {@link ProbeReply}, to measure the round trip. */
@@ -109,11 +85,6 @@ public sealed interface NiceMessage extends TreeMessage {
         public boolean isValid(NiceLimits limits) {
             return true;
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.Probe") + WireBytes.of(nonce);
-        }
     }
 
     /** Answers the {@link Probe} of the same nonce. */
@@ -121,11 +92,6 @@ public sealed interface NiceMessage extends TreeMessage {
         @Override
         public boolean isValid(NiceLimits limits) {
             return true;
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.ProbeReply") + WireBytes.of(nonce);
         }
     }
 
@@ -136,11 +102,6 @@ public sealed interface NiceMessage extends TreeMessage {
         @Override
         public boolean isValid(NiceLimits limits) {
             return layer == TOP || limits.isValidLayer(layer);
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.Query") + WireBytes.of(nonce) + WireBytes.of(layer);
         }
     }
 
@@ -159,15 +120,6 @@ public sealed interface NiceMessage extends TreeMessage {
         public boolean isValid(NiceLimits limits) {
             return limits.isValidList(members) && (limits.isValidLayer(layer) || (layer == TOP && members.isEmpty()));
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.QueryReply")
-                    + WireBytes.of(nonce)
-                    + WireBytes.of(layer)
-                    + leader.wireBytes()
-                    + WireBytes.of(members);
-        }
     }
 
     /**
@@ -178,11 +130,6 @@ public sealed interface NiceMessage extends TreeMessage {
         @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.JoinCluster") + WireBytes.of(layer);
         }
     }
 
@@ -196,11 +143,6 @@ public sealed interface NiceMessage extends TreeMessage {
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.JoinRefused") + WireBytes.of(layer) + WireBytes.of(leader, NodeId::wireBytes);
-        }
     }
 
     /** Answers a heartbeat: the receiver of this message is not in the sender's cluster of this layer. */
@@ -209,11 +151,6 @@ public sealed interface NiceMessage extends TreeMessage {
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.NotMember") + WireBytes.of(layer);
-        }
     }
 
     /** Notifies the receiver that the sender has left, or declines to join, the receiver's cluster of this layer. */
@@ -221,11 +158,6 @@ public sealed interface NiceMessage extends TreeMessage {
         @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.Remove") + WireBytes.of(layer);
         }
     }
 
@@ -255,13 +187,6 @@ public sealed interface NiceMessage extends TreeMessage {
             return above.isEmpty()
                     || (above.get().isValid(limits) && above.get().layer() == layer);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.LeaderTransfer")
-                    + WireBytes.of(led, ClusterRoster::wireBytes)
-                    + WireBytes.of(above, ClusterRoster::wireBytes);
-        }
     }
 
     /** Asks the receiver to merge the given members of the sender's cluster into its own cluster of the same layer. */
@@ -277,14 +202,6 @@ public sealed interface NiceMessage extends TreeMessage {
                     && !members.isEmpty()
                     && limits.isValidList(members);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.MergeRequest")
-                    + WireBytes.of(layer)
-                    + WireBytes.of(term)
-                    + WireBytes.of(members);
-        }
     }
 
     /**
@@ -297,11 +214,6 @@ public sealed interface NiceMessage extends TreeMessage {
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.MergeInvite") + WireBytes.of(layer);
-        }
     }
 
     /** Proposes the sender to the {@link Rendezvous} as the top leader, and asks which top leader is the best. */
@@ -310,11 +222,6 @@ public sealed interface NiceMessage extends TreeMessage {
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer) && limits.isValidTerm(term);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.PollRendezvous") + WireBytes.of(layer) + WireBytes.of(term);
-        }
     }
 
     /** Answers a {@link PollRendezvous} with the registered top leader and the highest layer that it leads. */
@@ -322,11 +229,6 @@ public sealed interface NiceMessage extends TreeMessage {
         @Override
         public boolean isValid(NiceLimits limits) {
             return limits.isValidLayer(layer);
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("N.PollReply") + top.wireBytes() + WireBytes.of(layer);
         }
     }
 }

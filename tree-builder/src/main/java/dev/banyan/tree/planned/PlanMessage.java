@@ -35,11 +35,6 @@ public sealed interface PlanMessage extends TreeMessage {
                     && member.slots() <= SLOTS_MAX
                     && epoch >= 0;
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("P.Here") + member.wireBytes() + coordinate.wireBytes() + WireBytes.of(epoch);
-        }
     }
 
     /** Acknowledges a {@link Here}: the sender is the planner and has no new position for the receiver. */
@@ -47,11 +42,6 @@ public sealed interface PlanMessage extends TreeMessage {
         @Override
         public boolean isValid(NodeId from) {
             return true;
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("P.Heard");
         }
     }
 
@@ -71,14 +61,6 @@ public sealed interface PlanMessage extends TreeMessage {
         public boolean isValid(NodeId from) {
             return epoch > 0 && alternatives.size() <= ALTERNATIVES_MAX;
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("P.Placed")
-                    + WireBytes.of(epoch)
-                    + WireBytes.of(parent, NodeId::wireBytes)
-                    + WireBytes.of(alternatives);
-        }
     }
 
     /**
@@ -91,11 +73,6 @@ public sealed interface PlanMessage extends TreeMessage {
         public boolean isValid(NodeId from) {
             return limit > 0;
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("P.Refused") + WireBytes.of(limit);
-        }
     }
 
     /** Notifies the planner that the sender is leaving the group. */
@@ -103,11 +80,6 @@ public sealed interface PlanMessage extends TreeMessage {
         @Override
         public boolean isValid(NodeId from) {
             return true;
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("P.Bye");
         }
     }
 
@@ -117,11 +89,6 @@ public sealed interface PlanMessage extends TreeMessage {
         public boolean isValid(NodeId from) {
             return true;
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("P.Probe") + WireBytes.of(nonce);
-        }
     }
 
     /** The response to a {@link Probe}, with the sender's coordinate. */
@@ -129,11 +96,6 @@ public sealed interface PlanMessage extends TreeMessage {
         @Override
         public boolean isValid(NodeId from) {
             return true;
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("P.ProbeReply") + WireBytes.of(nonce) + coordinate.wireBytes();
         }
     }
 }

@@ -34,8 +34,4 @@ public record Connectivity(String publicAddress, boolean metered) {
     public boolean isBehindNat() {
         return !publicAddress.isEmpty();
     }
-
-    int wireBytes() {
-        return WireBytes.RECORD + WireBytes.of(publicAddress) + WireBytes.FLAG;
-    }
 }

@@ -71,15 +71,4 @@ public record Member(
     public Site siteOrNone() {
         return site.orElse(Site.NONE);
     }
-
-    /** Returns the encoded size in bytes. */
-    public int wireBytes() {
-        return WireBytes.RECORD
-                + id.wireBytes()
-                + rank.wireBytes()
-                + WireBytes.of(slots)
-                + WireBytes.of(dataAddress)
-                + WireBytes.of(site, Site::wireBytes)
-                + WireBytes.of(connectivity, Connectivity::wireBytes);
-    }
 }

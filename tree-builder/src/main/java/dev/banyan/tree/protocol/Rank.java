@@ -36,8 +36,4 @@ public record Rank(int preference, long age, NodeId node) implements Comparable<
     public boolean isBetterThan(Rank other) {
         return compareTo(other) < 0;
     }
-
-    int wireBytes() {
-        return WireBytes.RECORD + WireBytes.of(preference) + WireBytes.of(age) + node.wireBytes();
-    }
 }

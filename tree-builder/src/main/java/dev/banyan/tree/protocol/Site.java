@@ -141,11 +141,6 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
         return 31 * path.hashCode() + Boolean.hashCode(inferred);
     }
 
-    /** Returns the encoded size in bytes. */
-    public int wireBytes() {
-        return WireBytes.RECORD + WireBytes.of(path) + WireBytes.FLAG;
-    }
-
     @Override
     public String toString() {
         return path;

@@ -1,7 +1,6 @@
 package dev.banyan.tree.protocol;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
@@ -19,7 +18,8 @@ public final class WireBytes {
     /** The size of a float. */
     public static final int FLOAT = 5;
 
-    private static final int ABSENT = 1;
+    /** The size of an empty optional. */
+    public static final int ABSENT = 1;
 
     private WireBytes() {}
 
@@ -40,16 +40,6 @@ public final class WireBytes {
     /** Returns the size of a string. */
     public static int of(String text) {
         return head(text.length()) + text.length();
-    }
-
-    /** Returns the size of an enum constant, which is encoded as its name. */
-    public static int of(Enum<?> constant) {
-        return of(constant.name());
-    }
-
-    /** Returns the size of an optional value. */
-    public static <T> int of(Optional<T> value, ToIntFunction<T> bytes) {
-        return value.isPresent() ? bytes.applyAsInt(value.get()) : ABSENT;
     }
 
     /** Returns the size of a list. */

@@ -3,7 +3,6 @@ package dev.banyan.tree.site;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeMessage;
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 
 /**
@@ -32,29 +31,15 @@ public sealed interface SiteMessage extends TreeMessage {
                 throw new IllegalArgumentException("invalid round-trip time: " + rttNanos + " ns");
             }
         }
-
-        int wireBytes() {
-            return WireBytes.RECORD + to.wireBytes() + WireBytes.of(rttNanos);
-        }
     }
 
     /** Tells a child which site the sender, its parent, belongs to. */
-    record ParentSite(Site site) implements SiteMessage {
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("S.ParentSite") + site.wireBytes();
-        }
-    }
+    record ParentSite(Site site) implements SiteMessage {}
 
     /** The root's advice to a member to move to one of the given parents, which are in a nearer site. */
     record Advise(NodeId member, List<NodeId> parents) implements SiteMessage {
         public Advise {
             parents = bounded(parents, LANDMARKS_MAX);
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("S.Advise") + member.wireBytes() + WireBytes.of(parents);
         }
     }
 
@@ -62,11 +47,6 @@ public sealed interface SiteMessage extends TreeMessage {
     record Assign(List<NodeId> members, Site site) implements SiteMessage {
         public Assign {
             members = bounded(members, MEMBERS_MAX);
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("S.Assign") + WireBytes.of(members) + site.wireBytes();
         }
     }
 
@@ -92,15 +72,6 @@ public sealed interface SiteMessage extends TreeMessage {
             betweenNanos = Math.max(SiteInference.BETWEEN_NANOS_MIN, betweenNanos);
             distant = bounded(distant, MEMBERS_MAX);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("S.Links")
-                    + WireBytes.of(insideNanos)
-                    + WireBytes.of(betweenNanos)
-                    + WireBytes.of(distant)
-                    + WireBytes.FLAG;
-        }
     }
 
     /** The root asks members for their round-trip times to the landmarks. */
@@ -109,22 +80,12 @@ public sealed interface SiteMessage extends TreeMessage {
             members = bounded(members, MEMBERS_MAX);
             landmarks = bounded(landmarks, LANDMARKS_MAX);
         }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("S.Measure") + WireBytes.of(members) + WireBytes.of(landmarks);
-        }
     }
 
     /** The response to {@link Measure}, which is forwarded to the root. */
     record Measured(NodeId member, List<Time> times) implements SiteMessage {
         public Measured {
             times = bounded(times, LANDMARKS_MAX);
-        }
-
-        @Override
-        public int wireBytes() {
-            return WireBytes.message("S.Measured") + member.wireBytes() + WireBytes.of(times, Time::wireBytes);
         }
     }
 }

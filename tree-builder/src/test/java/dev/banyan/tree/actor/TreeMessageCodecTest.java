@@ -34,17 +34,17 @@ class TreeMessageCodecTest extends MessageCodecContract<TreeMessage> {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void messagesKnowHowLongTheyAre(TreeMessage message) {
-        assertThat(message.wireBytes()).as("%s", message).isEqualTo(codec.encode(message).length);
+    void theComputedSizeIsTheEncodedSize(TreeMessage message) {
+        assertThat(TreeMessageSize.of(message)).as("%s", message).isEqualTo(codec.encode(message).length);
     }
 
     @ParameterizedTest
     @ValueSource(
             longs = {0, 23, 24, 255, 256, 65_535, 65_536, 4_294_967_295L, 4_294_967_296L, Long.MAX_VALUE, Long.MIN_VALUE
             })
-    void messagesKnowHowLongTheirNumbersAre(long number) {
+    void theComputedSizeFollowsTheLengthOfNumbers(long number) {
         for (long near : new long[] {number, -number, -number - 1}) {
-            messagesKnowHowLongTheyAre(new AttachMessage.RootHeartbeat(near, 0, (int) near));
+            theComputedSizeIsTheEncodedSize(new AttachMessage.RootHeartbeat(near, 0, (int) near));
         }
     }
 
@@ -52,12 +52,12 @@ class TreeMessageCodecTest extends MessageCodecContract<TreeMessage> {
     @ValueSource(ints = {1, 23, 24, 200})
     void messagesKnowHowLongTheirTextsAndListsAre(int length) {
         NodeId node = new NodeId("n".repeat(length), 1, "");
-        messagesKnowHowLongTheyAre(new NiceMessage.QueryReply(1, 1, node, Collections.nCopies(length, node)));
+        theComputedSizeIsTheEncodedSize(new NiceMessage.QueryReply(1, 1, node, Collections.nCopies(length, node)));
     }
 
     @Test
-    void messagesKnowHowLongTheyAreWithoutWhatMayBeAbsent() {
-        messagesKnowHowLongTheyAre(new PlanMessage.Placed(1, Optional.empty(), List.of()));
+    void theComputedSizeIsTheEncodedSizeWithoutWhatMayBeAbsent() {
+        theComputedSizeIsTheEncodedSize(new PlanMessage.Placed(1, Optional.empty(), List.of()));
     }
 
     @Test

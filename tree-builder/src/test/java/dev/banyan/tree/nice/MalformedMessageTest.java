@@ -1,5 +1,6 @@
 package dev.banyan.tree.nice;
 
+import dev.banyan.tree.actor.TreeMessageSize;
 import static dev.banyan.tree.nice.Solo.A;
 import static dev.banyan.tree.nice.Solo.B;
 import static dev.banyan.tree.nice.Solo.ME;
@@ -108,6 +109,6 @@ class MalformedMessageTest {
     @Test
     void aPlainHeartBeatOfAFullClusterIsSmall() {
         NiceMessage beat = new NiceMessage.HeartBeat(pulse(0, 100, 5000, Collections.nCopies(8, 50_000)));
-        assertThat(beat.wireBytes()).isLessThan(100);
+        assertThat(TreeMessageSize.of(beat)).isLessThan(100);
     }
 }

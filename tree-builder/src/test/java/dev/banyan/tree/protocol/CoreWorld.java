@@ -1,5 +1,6 @@
 package dev.banyan.tree.protocol;
 
+import dev.banyan.tree.actor.TreeMessageSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,7 @@ public abstract class CoreWorld<N extends CoreNode> {
     }
 
     void transmit(CoreNode from, Effect.Send send) {
-        int bytes = send.message().wireBytes();
+        int bytes = TreeMessageSize.of(send.message());
         CoreNode to = byId.get(send.to());
         bytesSent += bytes;
         sent++;
