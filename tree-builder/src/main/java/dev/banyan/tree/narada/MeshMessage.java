@@ -2,7 +2,6 @@ package dev.banyan.tree.narada;
 
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 
 /** A message of the Narada protocol. All of them travel by mail. */
@@ -41,7 +40,27 @@ public sealed interface MeshMessage extends TreeMessage {
      *
      * @param maxMembers the maximum number of members in any list
      */
-    boolean isValid(int maxMembers);
+    default boolean isValid(int maxMembers) {
+        return switch (this) {
+            case LinkRequest _, Unlink _, Probe _ -> true;
+            case LinkReply reply -> reply.limit() > 0;
+            case Refresh refresh ->
+                refresh.holdMicros() >= 0
+                        && refresh.degree() >= 0
+                        && !refresh.routes().isEmpty()
+                        && refresh.routes().size() <= maxMembers
+                        && refresh.gone().size() <= maxMembers
+                        && isValidList(refresh.routes().size(), refresh.members())
+                        && refresh.routes().stream()
+                                .allMatch(
+                                        route -> route.isValid(refresh.routes().size()));
+            case ProbeReply reply ->
+                reply.degree() >= 0
+                        && reply.costs().size() <= maxMembers
+                        && isValidList(reply.costs().size(), reply.members())
+                        && reply.costs().stream().allMatch(MeshMessage::isValidCost);
+        };
+    }
 
     /**
      * The sender's route to one member, as part of a {@link Refresh}.
@@ -109,53 +128,20 @@ public sealed interface MeshMessage extends TreeMessage {
             routes = List.copyOf(routes);
             gone = List.copyOf(gone);
         }
-
-        @Override
-        public boolean isValid(int maxMembers) {
-            if (holdMicros < 0
-                    || degree < 0
-                    || routes.isEmpty()
-                    || routes.size() > maxMembers
-                    || gone.size() > maxMembers
-                    || !isValidList(routes.size(), members)) {
-                return false;
-            }
-            for (Route route : routes) {
-                if (!route.isValid(routes.size())) {
-                    return false;
-                }
-            }
-            return true;
-        }
     }
 
     /** Asks the receiver to be a mesh neighbour; answered by {@link LinkReply}. */
-    record LinkRequest(Purpose purpose) implements MeshMessage {
-        @Override
-        public boolean isValid(int maxMembers) {
-            return true;
-        }
-    }
+    record LinkRequest(Purpose purpose) implements MeshMessage {}
 
     /**
      * Answers a {@link LinkRequest}.
      *
      * @param limit the sender's {@code banyan.tree.narada.member-limit}
      */
-    record LinkReply(Answer answer, int limit) implements MeshMessage {
-        @Override
-        public boolean isValid(int maxMembers) {
-            return limit > 0;
-        }
-    }
+    record LinkReply(Answer answer, int limit) implements MeshMessage {}
 
     /** Notifies the receiver that the sender is not, or is no longer, its mesh neighbour. */
-    record Unlink() implements MeshMessage {
-        @Override
-        public boolean isValid(int maxMembers) {
-            return true;
-        }
-    }
+    record Unlink() implements MeshMessage {}
 
     /**
      * Requests an immediate {@link ProbeReply}, to measure the round-trip time or to check that the receiver is alive.
@@ -163,12 +149,7 @@ public sealed interface MeshMessage extends TreeMessage {
      * @param withCosts whether the reply should include the receiver's route costs
      * @param digest the digest of the sender's member list
      */
-    record Probe(int nonce, boolean withCosts, int digest) implements MeshMessage {
-        @Override
-        public boolean isValid(int maxMembers) {
-            return true;
-        }
-    }
+    record Probe(int nonce, boolean withCosts, int digest) implements MeshMessage {}
 
     /**
      * The response to the {@link Probe} with the same nonce.
@@ -183,19 +164,6 @@ public sealed interface MeshMessage extends TreeMessage {
         public ProbeReply {
             members = List.copyOf(members);
             costs = List.copyOf(costs);
-        }
-
-        @Override
-        public boolean isValid(int maxMembers) {
-            if (degree < 0 || costs.size() > maxMembers || !isValidList(costs.size(), members)) {
-                return false;
-            }
-            for (int cost : costs) {
-                if (!isValidCost(cost)) {
-                    return false;
-                }
-            }
-            return true;
         }
     }
 

@@ -2,7 +2,6 @@ package dev.banyan.tree.nice;
 
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +11,52 @@ public sealed interface NiceMessage extends TreeMessage {
     int TOP = -1;
 
     /** Whether the sizes and values are valid. Does not check them against the receiver's state. */
-    boolean isValid(NiceLimits limits);
+    default boolean isValid(NiceLimits limits) {
+        return switch (this) {
+            case Probe _, ProbeReply _ -> true;
+            case HeartBeat(Pulse pulse) -> pulse.isValid(limits);
+            case LeaderHeartBeat beat ->
+                beat.pulse().isValid(limits)
+                        && limits.isValidTerm(beat.term())
+                        && limits.isValidList(beat.members())
+                        && isValidIfPresent(beat.above(), beat.pulse().layer() + 1, limits);
+            case Query query -> query.layer() == TOP || limits.isValidLayer(query.layer());
+            case QueryReply reply ->
+                limits.isValidList(reply.members())
+                        && (limits.isValidLayer(reply.layer())
+                                || (reply.layer() == TOP && reply.members().isEmpty()));
+            case JoinCluster join -> limits.isValidLayer(join.layer());
+            case JoinRefused refused -> limits.isValidLayer(refused.layer());
+            case NotMember notMember -> limits.isValidLayer(notMember.layer());
+            case Remove remove -> limits.isValidLayer(remove.layer());
+            case LeaderTransfer transfer -> isValidTransfer(transfer, limits);
+            case MergeRequest merge ->
+                limits.isValidLayer(merge.layer())
+                        && limits.isValidTerm(merge.term())
+                        && !merge.members().isEmpty()
+                        && limits.isValidList(merge.members());
+            case MergeInvite invite -> limits.isValidLayer(invite.layer());
+            case PollRendezvous poll -> limits.isValidLayer(poll.layer()) && limits.isValidTerm(poll.term());
+            case PollReply reply -> limits.isValidLayer(reply.layer());
+        };
+    }
+
+    private static boolean isValidTransfer(LeaderTransfer transfer, NiceLimits limits) {
+        if (transfer.led().isEmpty() || transfer.led().size() > limits.maxLayers()) {
+            return false;
+        }
+        int layer = transfer.led().getFirst().layer();
+        for (ClusterRoster roster : transfer.led()) {
+            if (!roster.isValid(limits) || roster.layer() != layer++) {
+                return false;
+            }
+        }
+        return isValidIfPresent(transfer.above(), layer, limits);
+    }
+
+    private static boolean isValidIfPresent(Optional<ClusterRoster> roster, int layer, NiceLimits limits) {
+        return roster.isEmpty() || (roster.get().isValid(limits) && roster.get().layer() == layer);
+    }
 
     /**
      * The fields common to all heartbeats.
@@ -48,12 +92,7 @@ public sealed interface NiceMessage extends TreeMessage {
     }
 
     /** The heartbeat of a cluster member that is not the leader. */
-    record HeartBeat(Pulse pulse) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return pulse.isValid(limits);
-        }
-    }
+    record HeartBeat(Pulse pulse) implements NiceMessage {}
 
     /**
      * The leader's heartbeat to the members of its cluster.
@@ -68,42 +107,18 @@ public sealed interface NiceMessage extends TreeMessage {
         public LeaderHeartBeat {
             members = List.copyOf(members);
         }
-
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return pulse.isValid(limits)
-                    && limits.isValidTerm(term)
-                    && limits.isValidList(members)
-                    && (above.isEmpty()
-                            || (above.get().isValid(limits) && above.get().layer() == pulse.layer() + 1));
-        }
     }
 
     /** Requests an immediate {@link ProbeReply}, to measure the round trip. */
-    record Probe(int nonce) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return true;
-        }
-    }
+    record Probe(int nonce) implements NiceMessage {}
 
     /** Answers the {@link Probe} of the same nonce. */
-    record ProbeReply(int nonce) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return true;
-        }
-    }
+    record ProbeReply(int nonce) implements NiceMessage {}
 
     /**
      * Asks a leader for the members of its cluster in a layer, or any member for the topmost cluster ({@link #TOP}).
      */
-    record Query(int nonce, int layer) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return layer == TOP || limits.isValidLayer(layer);
-        }
-    }
+    record Query(int nonce, int layer) implements NiceMessage {}
 
     /**
      * The response to a {@link Query}.
@@ -115,51 +130,26 @@ public sealed interface NiceMessage extends TreeMessage {
         public QueryReply {
             members = List.copyOf(members);
         }
-
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return limits.isValidList(members) && (limits.isValidLayer(layer) || (layer == TOP && members.isEmpty()));
-        }
     }
 
     /**
      * Asks the leader of a cluster to admit the sender. The response is a {@link LeaderHeartBeat} with the member list,
      * or {@link JoinRefused}.
      */
-    record JoinCluster(int layer) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return limits.isValidLayer(layer);
-        }
-    }
+    record JoinCluster(int layer) implements NiceMessage {}
 
     /**
      * Refuses a join because the sender leads no cluster in that layer or the cluster is full.
      *
      * @param leader another leader to try; empty if the cluster is full or the sender has no leader to suggest
      */
-    record JoinRefused(int layer, Optional<NodeId> leader) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return limits.isValidLayer(layer);
-        }
-    }
+    record JoinRefused(int layer, Optional<NodeId> leader) implements NiceMessage {}
 
     /** Answers a heartbeat: the receiver of this message is not in the sender's cluster of this layer. */
-    record NotMember(int layer) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return limits.isValidLayer(layer);
-        }
-    }
+    record NotMember(int layer) implements NiceMessage {}
 
     /** Notifies the receiver that the sender has left, or declines to join, the receiver's cluster of this layer. */
-    record Remove(int layer) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return limits.isValidLayer(layer);
-        }
-    }
+    record Remove(int layer) implements NiceMessage {}
 
     /**
      * Makes the receiver the leader of the clusters in {@code led}, which the sender hands over or has split off.
@@ -172,35 +162,12 @@ public sealed interface NiceMessage extends TreeMessage {
         public LeaderTransfer {
             led = List.copyOf(led);
         }
-
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            if (led.isEmpty() || led.size() > limits.maxLayers()) {
-                return false;
-            }
-            int layer = led.getFirst().layer();
-            for (ClusterRoster roster : led) {
-                if (!roster.isValid(limits) || roster.layer() != layer++) {
-                    return false;
-                }
-            }
-            return above.isEmpty()
-                    || (above.get().isValid(limits) && above.get().layer() == layer);
-        }
     }
 
     /** Asks the receiver to merge the given members of the sender's cluster into its own cluster of the same layer. */
     record MergeRequest(int layer, long term, List<NodeId> members) implements NiceMessage {
         public MergeRequest {
             members = List.copyOf(members);
-        }
-
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return limits.isValidLayer(layer)
-                    && limits.isValidTerm(term)
-                    && !members.isEmpty()
-                    && limits.isValidList(members);
         }
     }
 
@@ -209,26 +176,11 @@ public sealed interface NiceMessage extends TreeMessage {
      * undersized cluster and also the super-cluster, of which the receiver is a member. Merging in this direction keeps
      * the sender in the super-cluster.
      */
-    record MergeInvite(int layer) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return limits.isValidLayer(layer);
-        }
-    }
+    record MergeInvite(int layer) implements NiceMessage {}
 
     /** Proposes the sender to the {@link Rendezvous} as the top leader, and asks which top leader is the best. */
-    record PollRendezvous(int layer, long term) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return limits.isValidLayer(layer) && limits.isValidTerm(term);
-        }
-    }
+    record PollRendezvous(int layer, long term) implements NiceMessage {}
 
     /** Answers a {@link PollRendezvous} with the registered top leader and the highest layer that it leads. */
-    record PollReply(NodeId top, int layer) implements NiceMessage {
-        @Override
-        public boolean isValid(NiceLimits limits) {
-            return limits.isValidLayer(layer);
-        }
-    }
+    record PollReply(NodeId top, int layer) implements NiceMessage {}
 }

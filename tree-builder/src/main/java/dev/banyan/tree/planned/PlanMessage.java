@@ -4,7 +4,6 @@ import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;
-import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +15,18 @@ public sealed interface PlanMessage extends TreeMessage {
     int SLOTS_MAX = 1024;
 
     /** Whether the sizes and values are valid. Does not check them against the receiver's state. */
-    boolean isValid(NodeId from);
+    default boolean isValid(NodeId from) {
+        return switch (this) {
+            case Heard _, Bye _, Probe _, ProbeReply _ -> true;
+            case Here here ->
+                here.member().id().equals(from)
+                        && here.member().rank().node().equals(from)
+                        && here.member().slots() <= SLOTS_MAX
+                        && here.epoch() >= 0;
+            case Placed placed -> placed.epoch() > 0 && placed.alternatives().size() <= ALTERNATIVES_MAX;
+            case Refused refused -> refused.limit() > 0;
+        };
+    }
 
     /**
      * A member's heartbeat to the node that it considers the planner. The response is {@link Heard}, {@link Placed} or
@@ -27,23 +37,10 @@ public sealed interface PlanMessage extends TreeMessage {
      * @param epoch the epoch of the last {@link Placed} that the sender received from this planner; 0 if there is none
      *     or it has timed out
      */
-    record Here(Member member, Coordinate coordinate, long epoch) implements PlanMessage {
-        @Override
-        public boolean isValid(NodeId from) {
-            return member.id().equals(from)
-                    && member.rank().node().equals(from)
-                    && member.slots() <= SLOTS_MAX
-                    && epoch >= 0;
-        }
-    }
+    record Here(Member member, Coordinate coordinate, long epoch) implements PlanMessage {}
 
     /** Acknowledges a {@link Here}: the sender is the planner and has no new position for the receiver. */
-    record Heard() implements PlanMessage {
-        @Override
-        public boolean isValid(NodeId from) {
-            return true;
-        }
-    }
+    record Heard() implements PlanMessage {}
 
     /**
      * The receiver's position in the sender's plan. Resent until a {@link Here} acknowledges its epoch.
@@ -56,11 +53,6 @@ public sealed interface PlanMessage extends TreeMessage {
         public Placed {
             alternatives = List.copyOf(alternatives);
         }
-
-        @Override
-        public boolean isValid(NodeId from) {
-            return epoch > 0 && alternatives.size() <= ALTERNATIVES_MAX;
-        }
     }
 
     /**
@@ -68,34 +60,14 @@ public sealed interface PlanMessage extends TreeMessage {
      *
      * @param limit the sender's {@code banyan.tree.planned.member-limit}
      */
-    record Refused(int limit) implements PlanMessage {
-        @Override
-        public boolean isValid(NodeId from) {
-            return limit > 0;
-        }
-    }
+    record Refused(int limit) implements PlanMessage {}
 
     /** Notifies the planner that the sender is leaving the group. */
-    record Bye() implements PlanMessage {
-        @Override
-        public boolean isValid(NodeId from) {
-            return true;
-        }
-    }
+    record Bye() implements PlanMessage {}
 
     /** Measures a round trip; answered by {@link ProbeReply} with the same {@code nonce}. */
-    record Probe(int nonce) implements PlanMessage {
-        @Override
-        public boolean isValid(NodeId from) {
-            return true;
-        }
-    }
+    record Probe(int nonce) implements PlanMessage {}
 
     /** The response to a {@link Probe}, with the sender's coordinate. */
-    record ProbeReply(int nonce, Coordinate coordinate) implements PlanMessage {
-        @Override
-        public boolean isValid(NodeId from) {
-            return true;
-        }
-    }
+    record ProbeReply(int nonce, Coordinate coordinate) implements PlanMessage {}
 }

@@ -56,7 +56,29 @@ sealed interface StoreMessage {
 
     /** Whether a request from a peer has all its fields, and is within their limits. */
     default boolean isValid() {
-        return true;
+        return switch (this) {
+            case ListStreams list ->
+                allValid(list.keys(), StoreMessage::isTopicOrPattern)
+                        && list.keys().size() <= DurableSettings.PATTERNS_MAX
+                        && list.always() != null;
+            case Read read -> read.stream() != null && read.stream().isValid();
+            case Confirm confirm -> confirm.stream() != null && confirm.stream().isValid();
+            case ReadLog read -> read.streams() != null && read.streams().isValid();
+            case ReadMany many -> allValid(many.reads(), Read::isValid);
+            case FindStamps find -> allValid(find.reads(), Read::isValid);
+            case FindNumbers find -> allValid(find.streams(), StreamKey::isValid);
+            case ApplyPurges apply ->
+                allValid(apply.purges(), Purge::isValid) && apply.purges().size() <= BATCH_MAX;
+            case ClaimKey claim ->
+                isTopicOrPattern(claim.topic())
+                        && claim.key() != null
+                        && claim.key().length() <= MessageKeys.KEY_LENGTH_MAX
+                        && claim.count() > 0
+                        && isTopicOrPattern(claim.node());
+            case Challenge challenge -> challenge.nonce() != null && challenge.request() != null;
+            case SignedResponse signed -> signed.response() != null && signed.store() != null && signed.proof() != null;
+            default -> true;
+        };
     }
 
     /** Whether a text from a peer is a topic name, or a pattern encoded by {@link TopicFilter#key}. */
@@ -78,7 +100,47 @@ sealed interface StoreMessage {
 
     /** Whether this is a well-formed response of the type that the request expects, and contains only what was requested. */
     default boolean isValidResponseTo(StoreMessage request) {
-        return false;
+        return switch (this) {
+            case Page page ->
+                request instanceof ListStreams list
+                        && page.epoch() != null
+                        && allValid(
+                                page.streams(),
+                                summary -> summary.isValid()
+                                        && list.covers(summary.stream().topic()));
+            case Content content ->
+                request instanceof Read read
+                        && allValid(content.chunks(), chunk -> chunk.isWellFormed() && chunk.last() >= read.from());
+            case Contents(List<Content> contents) ->
+                request instanceof ReadMany(List<Read> reads)
+                        && allValid(contents, _ -> true)
+                        && contents.size() <= reads.size()
+                        && IntStream.range(0, contents.size())
+                                .allMatch(i -> contents.get(i).isValidResponseTo(reads.get(i)));
+            case Confirmed confirmed ->
+                request instanceof Confirm
+                        && confirmed.synced() != null
+                        && confirmed.synced().isValid()
+                        && confirmed.cause() != null;
+            case Clock _ -> request instanceof RaiseClock;
+            case LogPage page -> request instanceof ReadLog read && page.isValidPageOf(read);
+            case Found(List<Long> values) ->
+                allValid(values, _ -> true)
+                        && ((request instanceof FindStamps stamps
+                                        && stamps.reads().size() == values.size())
+                                || (request instanceof FindNumbers numbers
+                                        && numbers.streams().size() == values.size()));
+            case Purges page -> request instanceof ListPurges && allValid(page.purges(), Purge::isValid);
+            case Purged purged ->
+                request instanceof ApplyPurges && purged.unmatched() != null && purged.refused() != null;
+            case KeyState(var verdict, var detail, var publication) ->
+                request instanceof ClaimKey
+                        && verdict != null
+                        && detail != null
+                        && (verdict != KeyState.Verdict.PUBLISHED || (publication != null && publication.isValid()));
+            case Failed failed -> failed.cause() != null;
+            default -> false;
+        };
     }
 
     /**
@@ -91,13 +153,6 @@ sealed interface StoreMessage {
     record ListStreams(
             List<String> keys, long afterRevision, long sinceMicros, Set<PublisherId> always, boolean withContent)
             implements StoreMessage {
-        @Override
-        public boolean isValid() {
-            return allValid(keys, StoreMessage::isTopicOrPattern)
-                    && keys.size() <= DurableSettings.PATTERNS_MAX
-                    && always != null;
-        }
-
         boolean covers(String topic) {
             return keys.stream().anyMatch(key -> {
                 TopicFilter pattern = TopicFilter.ofKey(key);
@@ -146,25 +201,10 @@ sealed interface StoreMessage {
         Page withUnwritten(boolean hasUnwritten) {
             return new Page(streams, revision, more, forgottenRevision, forgottenMicros, epoch, clock, hasUnwritten);
         }
-
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            return request instanceof ListStreams list
-                    && epoch != null
-                    && allValid(
-                            streams,
-                            summary -> summary.isValid()
-                                    && list.covers(summary.stream().topic()));
-        }
     }
 
     /** Reads the first stored messages within a range. */
-    record Read(StreamKey stream, long from, long to, long sinceMicros) implements StoreMessage {
-        @Override
-        public boolean isValid() {
-            return stream != null && stream.isValid();
-        }
-    }
+    record Read(StreamKey stream, long from, long to, long sinceMicros) implements StoreMessage {}
 
     /**
      * Answers {@link Read}.
@@ -178,21 +218,10 @@ sealed interface StoreMessage {
             List<Chunk> chunks,
             long last,
             long tooEarly,
-            @Nullable Removed removed) implements StoreMessage {
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            return request instanceof Read read
-                    && allValid(chunks, chunk -> chunk.isWellFormed() && chunk.last() >= read.from());
-        }
-    }
+            @Nullable Removed removed) implements StoreMessage {}
 
     /** A long poll: the store responds when a range of messages is synced to disk, or its write has failed, or after a few seconds. */
-    record Confirm(StreamKey stream, long from, long to) implements StoreMessage {
-        @Override
-        public boolean isValid() {
-            return stream != null && stream.isValid();
-        }
-    }
+    record Confirm(StreamKey stream, long from, long to) implements StoreMessage {}
 
     /**
      * Answers {@link Confirm}.
@@ -200,35 +229,20 @@ sealed interface StoreMessage {
      * @param failedUpTo the highest number that could not be written; 0 for none
      * @param clock the store's clock, which exceeds the synced messages' stamps; 0 if the store keeps no log
      */
-    record Confirmed(NumberRanges synced, long failedUpTo, String cause, long clock) implements StoreMessage {
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            return request instanceof Confirm && synced != null && synced.isValid() && cause != null;
-        }
-    }
+    record Confirmed(NumberRanges synced, long failedUpTo, String cause, long clock) implements StoreMessage {}
 
     /** Makes the store's later stamps exceed a time, and asks for its clock. It does not wait for the disk. */
     record RaiseClock(long micros) implements StoreMessage {}
 
     /** Answers {@link RaiseClock}. */
-    record Clock(long micros) implements StoreMessage {
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            return request instanceof RaiseClock;
-        }
-    }
+    record Clock(long micros) implements StoreMessage {}
 
     /**
      * Reads the {@link StoreLog} of the streams that a listing would include.
      *
      * @param clock as in {@link RaiseClock}
      */
-    record ReadLog(ListStreams streams, long afterStamp, long clock) implements StoreMessage {
-        @Override
-        public boolean isValid() {
-            return streams != null && streams.isValid();
-        }
-    }
+    record ReadLog(ListStreams streams, long afterStamp, long clock) implements StoreMessage {}
 
     /** A mark of the {@link StoreLog}. Its stream is an index into {@link LogPage#streams}. */
     record Mark(int stream, long last, long stamp) {}
@@ -257,10 +271,8 @@ sealed interface StoreMessage {
             return new LogPage(kept, keptMarks, upTo, more);
         }
 
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            return request instanceof ReadLog read
-                    && (!more || upTo > read.afterStamp())
+        private boolean isValidPageOf(ReadLog read) {
+            return (!more || upTo > read.afterStamp())
                     && allValid(
                             streams,
                             summary -> summary.isValid()
@@ -276,52 +288,19 @@ sealed interface StoreMessage {
     }
 
     /** Performs as many of the reads as fit one response. */
-    record ReadMany(List<Read> reads) implements StoreMessage {
-        @Override
-        public boolean isValid() {
-            return allValid(reads, Read::isValid);
-        }
-    }
+    record ReadMany(List<Read> reads) implements StoreMessage {}
 
     /** Answers the first reads of a {@link ReadMany}. */
-    record Contents(List<Content> contents) implements StoreMessage {
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            return request instanceof ReadMany many
-                    && allValid(contents, _ -> true)
-                    && contents.size() <= many.reads().size()
-                    && IntStream.range(0, contents.size())
-                            .allMatch(i -> contents.get(i)
-                                    .isValidResponseTo(many.reads().get(i)));
-        }
-    }
+    record Contents(List<Content> contents) implements StoreMessage {}
 
     /** Asks for the stamp of the first message in the range of each read. */
-    record FindStamps(List<Read> reads) implements StoreMessage {
-        @Override
-        public boolean isValid() {
-            return allValid(reads, Read::isValid);
-        }
-    }
+    record FindStamps(List<Read> reads) implements StoreMessage {}
 
     /** Asks for the number of each stream's last message with at most this stamp. */
-    record FindNumbers(List<StreamKey> streams, long stamp) implements StoreMessage {
-        @Override
-        public boolean isValid() {
-            return allValid(streams, StreamKey::isValid);
-        }
-    }
+    record FindNumbers(List<StreamKey> streams, long stamp) implements StoreMessage {}
 
     /** Answers {@link FindStamps} and {@link FindNumbers}, with 0 where there is no such message. */
-    record Found(List<Long> values) implements StoreMessage {
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            int asked = request instanceof FindStamps stamps
-                    ? stamps.reads().size()
-                    : request instanceof FindNumbers numbers ? numbers.streams().size() : -1;
-            return allValid(values, _ -> true) && values.size() == asked;
-        }
-    }
+    record Found(List<Long> values) implements StoreMessage {}
 
     /**
      * Lists the purges in the order in which the store learned them, or in reverse.
@@ -335,20 +314,10 @@ sealed interface StoreMessage {
      *
      * @param sequence the highest sequence number in the page, after which later purges can be requested
      */
-    record Purges(List<Purge> purges, long sequence, boolean more, long clock) implements StoreMessage {
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            return request instanceof ListPurges && allValid(purges, Purge::isValid);
-        }
-    }
+    record Purges(List<Purge> purges, long sequence, boolean more, long clock) implements StoreMessage {}
 
     /** Applies the purges that the store lacks, and asks for its progress. */
-    record ApplyPurges(List<Purge> purges) implements StoreMessage {
-        @Override
-        public boolean isValid() {
-            return allValid(purges, Purge::isValid) && purges.size() <= BATCH_MAX;
-        }
-    }
+    record ApplyPurges(List<Purge> purges) implements StoreMessage {}
 
     /**
      * Answers {@link ApplyPurges}.
@@ -357,12 +326,7 @@ sealed interface StoreMessage {
      * @param unmatched the keys of the purges that match no topic known to the store
      * @param refused by key, why the store has not applied a purge
      */
-    record Purged(long completeUpTo, List<String> unmatched, Map<String, String> refused) implements StoreMessage {
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            return request instanceof ApplyPurges && unmatched != null && refused != null;
-        }
-    }
+    record Purged(long completeUpTo, List<String> unmatched, Map<String, String> refused) implements StoreMessage {}
 
     /**
      * Asks for the right to publish the messages of an idempotency key; see {@link KeyClaims}.
@@ -373,15 +337,6 @@ sealed interface StoreMessage {
     record ClaimKey(String topic, String key, int count, String node, boolean isRenewal) implements StoreMessage {
         ClaimKey renewal() {
             return new ClaimKey(topic, key, count, node, true);
-        }
-
-        @Override
-        public boolean isValid() {
-            return isTopicOrPattern(topic)
-                    && key != null
-                    && key.length() <= MessageKeys.KEY_LENGTH_MAX
-                    && count > 0
-                    && isTopicOrPattern(node);
         }
     }
 
@@ -413,42 +368,19 @@ sealed interface StoreMessage {
         static KeyState of(MessageKeys.Publication publication) {
             return new KeyState(Verdict.PUBLISHED, "", publication);
         }
-
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            return request instanceof ClaimKey
-                    && verdict != null
-                    && detail != null
-                    && (verdict != Verdict.PUBLISHED || (publication != null && publication.isValid()));
-        }
     }
 
     /** An encoded request whose response must be a {@link SignedResponse}. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Challenge(byte[] nonce, byte[] request) implements StoreMessage {
-        @Override
-        public boolean isValid() {
-            return nonce != null && request != null;
-        }
-    }
+    record Challenge(byte[] nonce, byte[] request) implements StoreMessage {}
 
     /**
      * Answers {@link Challenge} with an encoded response; see {@link ResponseSignatures}. {@code store} holds the
      * store's announced ID and topic patterns.
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record SignedResponse(byte[] response, String store, long clock, byte[] proof) implements StoreMessage {
-        @Override
-        public boolean isValid() {
-            return response != null && store != null && proof != null;
-        }
-    }
+    record SignedResponse(byte[] response, String store, long clock, byte[] proof) implements StoreMessage {}
 
     /** The error response to any request. Also created locally if no response arrives. */
-    record Failed(String cause) implements StoreMessage {
-        @Override
-        public boolean isValidResponseTo(StoreMessage request) {
-            return cause != null;
-        }
-    }
+    record Failed(String cause) implements StoreMessage {}
 }
