@@ -2,6 +2,7 @@ package dev.banyan.overlay.node;
 
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.group.records.RecordService;
 import dev.banyan.overlay.group.records.RecordSignatures;
 import dev.banyan.overlay.group.records.RecordVisits;
@@ -15,7 +16,6 @@ import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +43,7 @@ public final class Revocations {
     private final RecordVisits visits;
     private final RecordExchange exchange;
     /** The delivery of each revocation, by the digest of its record, oldest first. Guarded by its own monitor. */
-    private final Map<String, RevocationSweep> sweeps = new LinkedHashMap<>();
+    private final Map<String, RevocationSweep> sweeps = new BoundedMap<>(SWEEPS_MAX);
 
     private volatile Supplier<List<Target>> enrolled = List::of;
 
@@ -142,12 +142,7 @@ public final class Revocations {
 
     private RevocationSweep sweepOf(DurableRecord record) {
         synchronized (sweeps) {
-            RevocationSweep sweep =
-                    sweeps.computeIfAbsent(record.stamp().digest(), _ -> new RevocationSweep(record.stamp()));
-            if (sweeps.size() > SWEEPS_MAX) {
-                sweeps.remove(sweeps.keySet().iterator().next());
-            }
-            return sweep;
+            return sweeps.computeIfAbsent(record.stamp().digest(), _ -> new RevocationSweep(record.stamp()));
         }
     }
 

@@ -5,10 +5,10 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.overlay.engine.state.QueryService;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +31,7 @@ final class SubscriberSurvey {
     private final Map<SubscriptionReader<?>, String> subscriptions = new ConcurrentHashMap<>();
 
     /** By publisher, the number of the last delivered message that was addressed to this node; in LRU order. */
-    private final Map<String, Long> lastDelivered = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Long> lastDelivered = BoundedMap.leastRecentlyUsed(PUBLISHERS_MAX);
 
     private volatile @Nullable Questions<String, String> questions;
 
@@ -63,9 +63,6 @@ final class SubscriberSurvey {
     /** Records a delivery, because the subscription may end before the publisher asks. */
     synchronized void recordDelivery(PublisherId publisher, long number) {
         lastDelivered.merge(publisher.toString(), number, Math::max);
-        if (lastDelivered.size() > PUBLISHERS_MAX) {
-            lastDelivered.remove(lastDelivered.keySet().iterator().next());
-        }
     }
 
     private synchronized long answerFor(String query) {

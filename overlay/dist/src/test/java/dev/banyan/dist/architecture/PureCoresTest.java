@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.base.BoundedMap;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -85,6 +86,7 @@ class PureCoresTest {
 
     /** The core of links lives beside its shell, because it is a few classes; and so does what counts the bytes of frames. */
     private static final DescribedPredicate<JavaClass> CORE_TYPES = resideInAnyPackage(CORE_PACKAGES)
+            .or(equivalentTo(BoundedMap.class))
             // Asks the codecs on behalf of the simulator, which does not know it.
             .and(DescribedPredicate.not(nameMatching("dev\\.banyan\\.sim\\.CodecSizes")))
             .or(

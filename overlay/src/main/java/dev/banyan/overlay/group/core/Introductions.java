@@ -1,11 +1,12 @@
 package dev.banyan.overlay.group.core;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -18,7 +19,7 @@ final class Introductions {
 
     private final NodeId self;
     /** When a seed last named each member; earliest first. */
-    private final LinkedHashMap<NodeId, Long> lastNamedNanos = new LinkedHashMap<>();
+    private final Map<NodeId, Long> lastNamedNanos = new BoundedMap<>(LIMIT);
 
     Introductions(NodeId self) {
         this.self = self;
@@ -33,9 +34,6 @@ final class Introductions {
             if (member.isDialable() && !member.address().equals(self.address())) {
                 lastNamedNanos.remove(member);
                 lastNamedNanos.put(member, nowNanos);
-            }
-            if (lastNamedNanos.size() > LIMIT) {
-                lastNamedNanos.remove(lastNamedNanos.keySet().iterator().next());
             }
         }
     }

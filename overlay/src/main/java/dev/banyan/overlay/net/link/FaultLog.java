@@ -1,11 +1,11 @@
 package dev.banyan.overlay.net.link;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.net.link.frame.LinkReason;
 import dev.banyan.overlay.net.link.frame.Texts;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -51,7 +51,7 @@ final class FaultLog {
     }
 
     /** In access order, so that a recurring fault is evicted last. */
-    private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Key, Entry> entries = BoundedMap.leastRecentlyUsed(MAX_ENTRIES);
 
     private record Line(boolean isWarning, String suffix) {}
 
@@ -71,9 +71,6 @@ final class FaultLog {
 
     private synchronized Optional<Line> takeDueLine(long nowNanos, Key key) {
         Entry entry = entries.computeIfAbsent(key, _ -> new Entry(nowNanos));
-        if (entries.size() > MAX_ENTRIES) {
-            entries.remove(entries.keySet().iterator().next());
-        }
         Duration recurring = entry.recordOccurrence(nowNanos);
         Optional<String> advice = adviceIfTransient(key.reason());
         boolean isWarning = advice.isEmpty() || recurring.compareTo(PERSISTENT_AFTER) >= 0;

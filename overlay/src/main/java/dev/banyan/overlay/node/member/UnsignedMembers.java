@@ -1,11 +1,11 @@
 package dev.banyan.overlay.node.member;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.engine.state.Tables;
 import dev.banyan.overlay.engine.state.core.Entry;
 import dev.banyan.overlay.engine.state.core.StateCore;
 import dev.banyan.tree.config.Names;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,7 +15,7 @@ final class UnsignedMembers {
     private static final int REJECTED_MAX = 64;
 
     /** The members that are missing from the member table because their entries were unsigned, oldest first. */
-    private final Set<String> rejectedOwners = new LinkedHashSet<>();
+    private final Set<String> rejectedOwners = BoundedMap.newSet(REJECTED_MAX);
 
     /** Returns a name that a neighbour has claimed, in a form that is safe to log. */
     static String printableName(String owner) {
@@ -29,9 +29,6 @@ final class UnsignedMembers {
         rejectedOwners.remove(entry.owner());
         if (entry.value().isPresent() && Names.NODE.matcher(entry.owner()).matches()) {
             rejectedOwners.add(entry.owner());
-        }
-        if (rejectedOwners.size() > REJECTED_MAX) {
-            rejectedOwners.remove(rejectedOwners.iterator().next());
         }
     }
 

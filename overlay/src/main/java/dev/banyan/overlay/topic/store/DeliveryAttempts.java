@@ -2,6 +2,7 @@ package dev.banyan.overlay.topic.store;
 
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.digest.Checksum;
 import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ public final class DeliveryAttempts {
     private final Executor disk;
 
     // On the disk thread.
-    private final Map<MessageId, Integer> counts = new LinkedHashMap<>();
+    private final Map<MessageId, Integer> counts = new BoundedMap<>(MESSAGES_MAX);
     private boolean isWriteFailing;
 
     DeliveryAttempts(Path file, Executor disk) {
@@ -95,9 +95,6 @@ public final class DeliveryAttempts {
         }
         if (attempts > 0) {
             counts.put(message, attempts);
-        }
-        if (counts.size() > MESSAGES_MAX) {
-            counts.remove(counts.keySet().iterator().next());
         }
         save();
     }

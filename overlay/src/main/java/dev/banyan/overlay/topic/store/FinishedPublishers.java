@@ -1,7 +1,7 @@
 package dev.banyan.overlay.topic.store;
 
 import dev.banyan.overlay.PublisherId;
-import java.util.LinkedHashMap;
+import dev.banyan.overlay.base.BoundedMap;
 import java.util.List;
 import java.util.Map;
 
@@ -13,7 +13,7 @@ final class FinishedPublishers {
     /** A bitmap of 64 publishers. Bit i stands for the number {@code first.number() + i}. */
     record Block(PublisherId first, long bits) {}
 
-    private final Map<PublisherId, Long> blocks = new LinkedHashMap<>();
+    private final Map<PublisherId, Long> blocks = new BoundedMap<>(BLOCKS_MAX);
 
     private static Block singletonBlock(PublisherId publisher) {
         int index = publisher.number() % Long.SIZE;
@@ -32,9 +32,6 @@ final class FinishedPublishers {
     void addAll(Block block) {
         Long before = blocks.remove(block.first());
         blocks.put(block.first(), before == null ? block.bits() : before | block.bits());
-        if (blocks.size() > BLOCKS_MAX) {
-            blocks.remove(blocks.keySet().iterator().next());
-        }
     }
 
     List<Block> blocks() {

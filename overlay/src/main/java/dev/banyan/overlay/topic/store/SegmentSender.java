@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic.store;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.net.route.Destination;
 import dev.banyan.overlay.net.route.PacketSender;
 import java.nio.ByteBuffer;
@@ -62,7 +63,7 @@ final class SegmentSender {
     /** Empty queues are removed. The first message of each queue has a burst in flight. */
     private final Map<Destination, ArrayDeque<Message>> queues = new LinkedHashMap<>();
 
-    private final Map<Destination, Integer> burstLimits = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Destination, Integer> burstLimits = BoundedMap.leastRecentlyUsed(TRACKED_DESTINATIONS_MAX);
 
     SegmentSender(StoreHost host, PacketSender packets) {
         this.host = host;
@@ -148,9 +149,6 @@ final class SegmentSender {
 
     private void setBurstLimit(Destination to, int bytes) {
         burstLimits.put(to, Math.min(BURST_BYTES_MAX, bytes));
-        if (burstLimits.size() > TRACKED_DESTINATIONS_MAX) {
-            burstLimits.remove(burstLimits.keySet().iterator().next());
-        }
     }
 
     /** Releases a call's message, whether or not it is fully sent, and lets the destination's next one start. */

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic.store;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.storage.DurableBackup;
 import dev.banyan.overlay.group.status.DurableStatus;
 import java.nio.file.Path;
@@ -8,7 +9,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -75,7 +75,7 @@ final class TopicStore {
     private boolean interruptionUnsaved;
     private UnwrittenUpdates unwritten = new UnwrittenUpdates();
     private final List<PendingConfirm> pendingConfirms = new ArrayList<>();
-    private final Map<StreamKey, FailedWrite> failedWrites = new LinkedHashMap<>();
+    private final Map<StreamKey, FailedWrite> failedWrites = new BoundedMap<>(FAILED_STREAMS_MAX);
 
     TopicStore(StoreHost host, StoreFile file, StoreVolume volume) {
         this.host = host;
@@ -219,9 +219,6 @@ final class TopicStore {
                         update.stream(),
                         new FailedWrite(update.last(), cause),
                         (one, other) -> one.upTo() > other.upTo() ? one : other);
-                if (failedWrites.size() > FAILED_STREAMS_MAX) {
-                    failedWrites.remove(failedWrites.keySet().iterator().next());
-                }
             }
             return false;
         }

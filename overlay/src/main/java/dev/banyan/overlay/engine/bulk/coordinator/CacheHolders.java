@@ -1,9 +1,9 @@
 package dev.banyan.overlay.engine.bulk.coordinator;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.engine.bulk.plan.RosterMember;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -21,15 +21,12 @@ final class CacheHolders {
 
     private static final int SITES_MAX = 1024;
 
-    private final Map<String, Map<Site, NodeId>> holders = new LinkedHashMap<>();
+    private final Map<String, Map<Site, NodeId>> holders = new BoundedMap<>(KEYS_MAX);
 
     void add(String key, Site site, NodeId member) {
         Map<Site, NodeId> bySite = holders.computeIfAbsent(key, _ -> new TreeMap<>());
         if (bySite.size() < SITES_MAX) {
             bySite.putIfAbsent(site, member);
-        }
-        if (holders.size() > KEYS_MAX) {
-            holders.remove(holders.keySet().iterator().next());
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.engine.bulk.coordinator;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.tree.protocol.NodeId;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ final class DialReports {
     private final AccessReports accessReports;
 
     /** When each peer was last reported as unreachable, oldest first. */
-    private final Map<NodeId, Long> reportedNanos = new LinkedHashMap<>();
+    private final Map<NodeId, Long> reportedNanos = new BoundedMap<>(PEERS_MAX);
 
     DialReports(Neighbourhood neighbourhood, AccessReports accessReports) {
         this.neighbourhood = neighbourhood;
@@ -39,9 +39,6 @@ final class DialReports {
                     neighbourhood.self, peer, false, Optional.of(isIsolated(transfer))));
             reportedNanos.remove(peer);
             reportedNanos.put(peer, nowNanos);
-            if (reportedNanos.size() > PEERS_MAX) {
-                reportedNanos.remove(reportedNanos.keySet().iterator().next());
-            }
         }
     }
 

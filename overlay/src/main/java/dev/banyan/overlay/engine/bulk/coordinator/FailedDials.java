@@ -1,12 +1,12 @@
 package dev.banyan.overlay.engine.bulk.coordinator;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.engine.bulk.plan.PairReachability;
 import dev.banyan.overlay.engine.bulk.plan.PairReachability.FailedDial;
 import dev.banyan.overlay.engine.bulk.plan.RosterMember;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +43,8 @@ final class FailedDials {
         if (PairReachability.isHiddenByNat(member, peer)) {
             return false;
         }
-        Map<NodeId, Long> expiryByPeer = failures.computeIfAbsent(member.id(), _ -> new LinkedHashMap<>());
+        Map<NodeId, Long> expiryByPeer =
+                failures.computeIfAbsent(member.id(), _ -> new BoundedMap<>(PairReachability.FAILURES_PER_MEMBER_MAX));
         boolean wasKnown = expiryByPeer.remove(peer.id()) != null;
         if (!reachable) {
             boolean mayBeOutage = member.site().equals(peer.site()) && !isIsolated;
@@ -53,9 +54,6 @@ final class FailedDials {
             isolated.add(member.id());
         } else {
             isolated.remove(member.id());
-        }
-        if (expiryByPeer.size() > PairReachability.FAILURES_PER_MEMBER_MAX) {
-            expiryByPeer.remove(expiryByPeer.keySet().iterator().next());
         }
         return wasKnown == reachable;
     }

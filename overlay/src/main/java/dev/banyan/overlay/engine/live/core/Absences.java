@@ -1,9 +1,11 @@
 package dev.banyan.overlay.engine.live.core;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -60,7 +62,7 @@ final class Absences {
     /** At the root: the absent members that did not return before their deadline. */
     private final LinkedHashMap<NodeId, Absence> overdue = new LinkedHashMap<>();
 
-    private final LinkedHashMap<NodeId, Long> lastLossNumberByRoot = new LinkedHashMap<>();
+    private final Map<NodeId, Long> lastLossNumberByRoot = new BoundedMap<>(REMEMBERED_ROOTS_MAX);
     private @Nullable Loss latestLoss;
     private RecoveryMessage.@Nullable Coverage coverage;
     /** The time of the last loss that {@link #coverage} counts, in {@link LiveState#elapsedNanos}. */
@@ -412,9 +414,6 @@ final class Absences {
             return false;
         }
         lastLossNumberByRoot.put(loss.root(), loss.number());
-        if (lastLossNumberByRoot.size() > REMEMBERED_ROOTS_MAX) {
-            lastLossNumberByRoot.remove(lastLossNumberByRoot.keySet().iterator().next());
-        }
         if (isLatest(loss)) {
             latestLoss = loss;
         }

@@ -1,10 +1,12 @@
 package dev.banyan.overlay.engine.live.core;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +55,7 @@ final class Archive {
     private final LinkedHashMap<NodeId, Integer> highestDroppedNumbers = new LinkedHashMap<>();
 
     /** One bit for each stream that its publisher had closed and whose tombstone was dropped; oldest block first. */
-    private final LinkedHashMap<Block, Long> droppedClosedBits = new LinkedHashMap<>();
+    private final Map<Block, Long> droppedClosedBits = new BoundedMap<>(CLOSED_BLOCKS_MAX);
 
     private long chargedBytes;
     private int pinnedCount;
@@ -112,9 +114,6 @@ final class Archive {
 
     private void rememberClosed(StreamId id) {
         droppedClosedBits.merge(Block.of(id), Block.bit(id), (known, bit) -> known | bit);
-        if (droppedClosedBits.size() > CLOSED_BLOCKS_MAX) {
-            droppedClosedBits.remove(droppedClosedBits.keySet().iterator().next());
-        }
     }
 
     /** Archives and offers a stream. {@code ageNanos} is the time since any node first archived it. */

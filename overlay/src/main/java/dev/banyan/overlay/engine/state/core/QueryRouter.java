@@ -1,11 +1,12 @@
 package dev.banyan.overlay.engine.state.core;
 
+import dev.banyan.overlay.base.BoundedMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,7 @@ public final class QueryRouter {
     /** By query ID. Also detects a wave that arrives twice, as it can while the tree has a transient cycle. */
     private final LinkedHashMap<Long, SeenQuery> seenQueries = new LinkedHashMap<>();
 
-    private final LinkedHashSet<Long> endedQueryIds = new LinkedHashSet<>();
+    private final Set<Long> endedQueryIds = BoundedMap.newSet(ENDED_MAX);
 
     QueryRouter(String self, Collection<Neighbour> neighbours, int batchBytes, StateActions actions) {
         this.self = self;
@@ -126,7 +127,7 @@ public final class QueryRouter {
         seenQueries.entrySet().removeIf(entry -> {
             boolean isOver = nowNanos - entry.getValue().endNanos > RESPONSE_RETENTION_NANOS;
             if (isOver) {
-                rememberEnded(entry.getKey());
+                endedQueryIds.add(entry.getKey());
             }
             return isOver;
         });
@@ -137,16 +138,9 @@ public final class QueryRouter {
         if (seenQueries.size() > SEEN_MAX) {
             long oldest = seenQueries.keySet().iterator().next();
             seenQueries.remove(oldest);
-            rememberEnded(oldest);
+            endedQueryIds.add(oldest);
         }
         return query;
-    }
-
-    private void rememberEnded(long id) {
-        endedQueryIds.add(id);
-        if (endedQueryIds.size() > ENDED_MAX) {
-            endedQueryIds.remove(endedQueryIds.iterator().next());
-        }
     }
 
     private void requestOwnResponse(OpenWave openWave, SeenQuery query, StateMessage.Asked question) {

@@ -1,12 +1,12 @@
 package dev.banyan.overlay.files.fetch.cache;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.files.fetch.origin.core.CacheKeys;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class StoredBlobs {
     private record FileVersion(String key, Path path, long bytes, long modifiedMillis) {}
 
     private final ContentIndex index;
-    private final Map<FileVersion, StoredBlob> remembered = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<FileVersion, StoredBlob> remembered = BoundedMap.leastRecentlyUsed(REMEMBERED_BLOBS_MAX);
 
     public StoredBlobs(ContentIndex index) {
         this.index = index;
@@ -77,10 +77,6 @@ public final class StoredBlobs {
     }
 
     private synchronized StoredBlob remember(FileVersion version, String digest) {
-        StoredBlob blob = remembered.computeIfAbsent(version, one -> new StoredBlob(digest, one.path(), one.bytes()));
-        if (remembered.size() > REMEMBERED_BLOBS_MAX) {
-            remembered.remove(remembered.keySet().iterator().next());
-        }
-        return blob;
+        return remembered.computeIfAbsent(version, one -> new StoredBlob(digest, one.path(), one.bytes()));
     }
 }

@@ -1,7 +1,8 @@
 package dev.banyan.overlay.files.fetch.core;
 
+import dev.banyan.overlay.base.BoundedMap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** A negative cache of recent failures, by cache key. Clients retry a broken response, and each retry would otherwise repeat the failed download. */
@@ -12,7 +13,7 @@ final class Rejections {
     /** @param origin the only URL to which the rejection applies; empty for all */
     private record Entry(FetchCore.Rejection rejection, Optional<String> origin, long untilNanos) {}
 
-    private final LinkedHashMap<String, Entry> byKey = new LinkedHashMap<>();
+    private final Map<String, Entry> byKey = new BoundedMap<>(COUNT_MAX);
 
     void add(String key, Optional<String> origin, FetchCore.Rejection rejection, long nowNanos) {
         addUntil(key, origin, rejection, nowNanos + DEFAULT_TTL.toNanos());
@@ -20,9 +21,6 @@ final class Rejections {
 
     void addUntil(String key, Optional<String> origin, FetchCore.Rejection rejection, long untilNanos) {
         byKey.put(key, new Entry(rejection, origin, untilNanos));
-        if (byKey.size() > COUNT_MAX) {
-            byKey.remove(byKey.keySet().iterator().next());
-        }
     }
 
     Optional<FetchCore.Rejection> find(FetchRequest request, long nowNanos) {

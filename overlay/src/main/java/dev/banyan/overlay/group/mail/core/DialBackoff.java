@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group.mail.core;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.tree.backoff.Backoff;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
@@ -18,7 +18,7 @@ final class DialBackoff {
     private final RandomGenerator random;
 
     /** In the order of each route's last failure, oldest first. */
-    private final Map<Route, Failure> failures = new LinkedHashMap<>();
+    private final Map<Route, Failure> failures = new BoundedMap<>(PEERS_MAX);
 
     DialBackoff(RandomGenerator random) {
         this.random = random;
@@ -35,9 +35,6 @@ final class DialBackoff {
         long wait = BACKOFF.nextNanos(before == null ? 0 : before.waitNanos());
         long newest = before == null ? incarnation : Math.max(incarnation, before.incarnation());
         failures.put(route, new Failure(newest, wait, nowNanos + wait / 2 + random.nextLong(wait / 2)));
-        if (failures.size() > PEERS_MAX) {
-            failures.remove(failures.keySet().iterator().next());
-        }
     }
 
     void reset(Route route) {

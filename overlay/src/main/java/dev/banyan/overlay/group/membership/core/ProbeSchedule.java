@@ -1,12 +1,13 @@
 package dev.banyan.overlay.group.membership.core;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.Effects;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -39,7 +40,7 @@ final class ProbeSchedule {
     private final Effects<MembershipEffect> effects;
     private final Set<String> checksInFlight = new LinkedHashSet<>();
     /** The addresses with an open port, in probing order, each with the time when it was found or last answered. */
-    private final LinkedHashMap<String, Long> openAddresses = new LinkedHashMap<>();
+    private final Map<String, Long> openAddresses = new BoundedMap<>(OPEN_MAX);
 
     private int scanIndex;
     private long nextCheckNanos;
@@ -116,9 +117,6 @@ final class ProbeSchedule {
     void portChecked(long nowNanos, String address, boolean isOpen) {
         checksInFlight.remove(address);
         if (isOpen && !openAddresses.containsKey(address)) {
-            if (openAddresses.size() >= OPEN_MAX) {
-                openAddresses.remove(openAddresses.keySet().iterator().next());
-            }
             openAddresses.put(address, nowNanos);
             effects.add(new MembershipEffect.Probe(List.of(address)));
         }

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group.seed.core;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -27,7 +27,7 @@ final class DialBackLimits {
     private record Request(String address, long nanos) {}
 
     /** The last admitted request of each node, by node name, oldest first. */
-    private final Map<String, Request> lastAdmitted = new LinkedHashMap<>();
+    private final Map<String, Request> lastAdmitted = new BoundedMap<>(NODES_MAX);
 
     /**
      * Returns whether to dial the node, and if so records the request.
@@ -46,9 +46,6 @@ final class DialBackLimits {
         }
         lastAdmitted.remove(node.name());
         lastAdmitted.put(node.name(), new Request(address, nowNanos));
-        if (lastAdmitted.size() > NODES_MAX) {
-            lastAdmitted.remove(lastAdmitted.keySet().iterator().next());
-        }
         return true;
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group.seed.core;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,7 +34,7 @@ final class NoticeBoard {
     private record Notices(LinkedHashMap<String, Notice> roots, LinkedHashMap<String, Notice> newcomers) {}
 
     /** Least recently used first. */
-    private final LinkedHashMap<String, Notices> groups = new LinkedHashMap<>(4, 0.75f, true);
+    private final Map<String, Notices> groups = BoundedMap.leastRecentlyUsed(GROUPS_MAX);
 
     /** The state of the rate limiter (GCRA): the theoretical arrival time of the next newcomer. */
     private long theoreticalArrivalNanos = Long.MIN_VALUE;
@@ -77,9 +78,6 @@ final class NoticeBoard {
         Map<String, Notice> newcomers = notices.newcomers();
         newcomers.remove(node.name());
         newcomers.put(node.name(), new Notice(node, List.of(), nowNanos + LIFETIME_NANOS));
-        if (newcomers.size() > NEWCOMERS_MAX) {
-            newcomers.remove(newcomers.keySet().iterator().next());
-        }
     }
 
     /** Returns the roots, some members of the oldest root's tree, and the latest newcomers. */
@@ -95,10 +93,8 @@ final class NoticeBoard {
     }
 
     private Notices liveNotices(long nowNanos, String group) {
-        Notices notices = groups.computeIfAbsent(group, _ -> new Notices(new LinkedHashMap<>(), new LinkedHashMap<>()));
-        if (groups.size() > GROUPS_MAX) {
-            groups.remove(groups.keySet().iterator().next());
-        }
+        Notices notices =
+                groups.computeIfAbsent(group, _ -> new Notices(new LinkedHashMap<>(), new BoundedMap<>(NEWCOMERS_MAX)));
         notices.roots().values().removeIf(notice -> notice.expiresNanos() <= nowNanos);
         notices.newcomers().values().removeIf(notice -> notice.expiresNanos() <= nowNanos);
         return notices;

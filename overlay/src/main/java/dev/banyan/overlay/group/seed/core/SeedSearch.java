@@ -1,11 +1,11 @@
 package dev.banyan.overlay.group.seed.core;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +52,7 @@ final class SeedSearch {
     private final RandomGenerator random;
 
     /** The address of each unanswered request, by the request's sequence number, oldest first. */
-    private final Map<Long, String> unanswered = new LinkedHashMap<>();
+    private final Map<Long, String> unanswered = new BoundedMap<>(UNANSWERED_MAX);
 
     /** The members that the responses of the current round have listed. */
     private final Set<NodeId> listedMembers = new LinkedHashSet<>();
@@ -205,9 +205,6 @@ final class SeedSearch {
 
     void recordRequest(long sequence, String address) {
         unanswered.put(sequence, address);
-        if (unanswered.size() > UNANSWERED_MAX) {
-            unanswered.remove(unanswered.keySet().iterator().next());
-        }
     }
 
     /** Returns the address that was asked, if this search is waiting for that response. */
