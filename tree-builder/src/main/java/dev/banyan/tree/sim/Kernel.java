@@ -1,5 +1,7 @@
 package dev.banyan.tree.sim;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -37,7 +39,7 @@ final class Kernel {
         this.metrics = new SimMetrics(categories, timeline);
         this.network = new Network(settings, delay, random, metrics);
         this.sender = new LinkSender(timeline, network, settings, metrics, uplinks);
-        this.links = new Links(timeline, network, settings, metrics, sender, new LinkHost());
+        this.links = new Links(timeline, network, settings, metrics, sender, this);
         this.checker = checker;
     }
 
@@ -67,7 +69,7 @@ final class Kernel {
         for (int i = 0; i < nodeCount; i++) {
             NodeState state = nodes[i];
             if (state != null && state.alive) {
-                for (SimLinkEnd end : state.links.sortedById()) {
+                for (SimLinkEnd end : state.links.values()) {
                     if (end.state == SimLinkEnd.State.OPEN && network.isBlocked(i, end.peerNodeIndex)) {
                         return false;
                     }
@@ -146,7 +148,7 @@ final class Kernel {
         if (timeline.isWakeNext()) {
             int node = timeline.wakes.headNode();
             timeline.wakes.remove(node);
-            wake((NodeState) required(node(node)));
+            wake(requireNonNull(node(node)));
         } else {
             EventQueue.Popped event = timeline.events.pop();
             dispatch(event.kind, event.node, event.number, event.subject, event.message);
@@ -156,22 +158,23 @@ final class Kernel {
     private void dispatch(
             EventKind kind, int nodeIndex, long number, @Nullable Object subject, @Nullable Object message) {
         switch (kind) {
-            case ACTION -> runAction((Runnable) required(subject), required(message));
+            case ACTION -> runAction((Runnable) requireNonNull(subject), requireNonNull(message));
             case DIAL ->
-                links.dialArrived((SimLinkEnd) required(subject), node(nodeIndex), required(message), (int) number);
-            case LINK_RESUME -> sender.resume((SimLinkEnd) required(subject));
-            case LINK_RELEASE -> releaseHeld((SimLinkEnd) required(subject));
-            case UPLINK_SENT -> uplinkSent((NodeState) required(subject));
-            case DATAGRAM -> datagramArrived(nodeIndex, number, required(message));
+                links.dialArrived(
+                        (SimLinkEnd) requireNonNull(subject), node(nodeIndex), requireNonNull(message), (int) number);
+            case LINK_RESUME -> sender.resume((SimLinkEnd) requireNonNull(subject));
+            case LINK_RELEASE -> releaseHeld((SimLinkEnd) requireNonNull(subject));
+            case UPLINK_SENT -> uplinkSent((NodeState) requireNonNull(subject));
+            case DATAGRAM -> datagramArrived(nodeIndex, number, requireNonNull(message));
             case LINK_ARRIVAL -> {
-                SimLinkEnd end = (SimLinkEnd) required(subject);
-                if (links.admitOrHold(end, required(message), (int) number)) {
+                SimLinkEnd end = (SimLinkEnd) requireNonNull(subject);
+                if (links.admitOrHold(end, requireNonNull(message), (int) number)) {
                     handleOrDefer(end.node, kind, number, subject, message);
                 }
             }
-            case STARTED -> handleOrDefer((NodeState) required(subject), kind, number, subject, message);
+            case STARTED -> handleOrDefer((NodeState) requireNonNull(subject), kind, number, subject, message);
             case LINK_CUT, LINK_DRAINED, DIAL_TIMEOUT ->
-                handleOrDefer(((SimLinkEnd) required(subject)).node, kind, number, subject, message);
+                handleOrDefer(((SimLinkEnd) requireNonNull(subject)).node, kind, number, subject, message);
             case COMMAND -> {
                 NodeState state = node(nodeIndex);
                 if (state != null) {
@@ -201,18 +204,19 @@ final class Kernel {
             case STARTED -> deliver(state, new SimEvent.Started());
             case DATAGRAM -> {
                 metrics.datagramReceived(state.index, (int) number);
-                deliver(state, new SimEvent.Datagram((int) (number >>> 32), required(message)));
+                deliver(state, new SimEvent.Datagram((int) (number >>> 32), requireNonNull(message)));
             }
-            case LINK_ARRIVAL -> links.arrived((SimLinkEnd) required(subject), required(message), (int) number);
-            case LINK_CUT -> links.cutArrived((SimLinkEnd) required(subject));
-            case LINK_DRAINED -> links.drained((SimLinkEnd) required(subject));
-            case DIAL_TIMEOUT -> links.dialTimedOut((SimLinkEnd) required(subject));
-            case COMMAND -> deliver(state, new SimEvent.Command(required(message)));
+            case LINK_ARRIVAL ->
+                links.arrived((SimLinkEnd) requireNonNull(subject), requireNonNull(message), (int) number);
+            case LINK_CUT -> links.cutArrived((SimLinkEnd) requireNonNull(subject));
+            case LINK_DRAINED -> links.drained((SimLinkEnd) requireNonNull(subject));
+            case DIAL_TIMEOUT -> links.dialTimedOut((SimLinkEnd) requireNonNull(subject));
+            case COMMAND -> deliver(state, new SimEvent.Command(requireNonNull(message)));
             default -> throw new IllegalStateException(kind + " is not a process event");
         }
     }
 
-    private void deliver(NodeState state, SimEvent event) {
+    void deliver(NodeState state, SimEvent event) {
         eventCount++;
         checker.begin(timeline.nowNanos(), state.index, event);
         try {
@@ -321,26 +325,7 @@ final class Kernel {
         }
     }
 
-    private SimViolation misuse(NodeState state, String what) {
+    SimViolation misuse(NodeState state, String what) {
         return checker.violation(state.index, "node " + state.index + " " + what, null);
-    }
-
-    private static Object required(@Nullable Object part) {
-        if (part == null) {
-            throw new IllegalStateException("incomplete event");
-        }
-        return part;
-    }
-
-    private final class LinkHost implements Links.Host {
-        @Override
-        public void deliver(NodeState node, SimEvent event) {
-            Kernel.this.deliver(node, event);
-        }
-
-        @Override
-        public SimViolation misuse(NodeState node, String what) {
-            return Kernel.this.misuse(node, what);
-        }
     }
 }

@@ -20,19 +20,10 @@ final class Links {
     private final Network network;
     private final SimMetrics metrics;
     private final LinkSender sender;
-    private final Host kernel;
+    private final Kernel kernel;
     private final long dialTimeoutNanos;
     private final SimSettings.LinkBuffers buffers;
     private List<SimLinkEnd> endsWithHeldMessages = new ArrayList<>();
-
-    /** Callbacks into the {@link Kernel}, which runs the simulated processes. */
-    interface Host {
-        /** Delivers an event to the node's process immediately. */
-        void deliver(NodeState node, SimEvent event);
-
-        /** Creates the exception for a process that has misused a link. */
-        SimViolation misuse(NodeState node, String what);
-    }
 
     Links(
             Timeline timeline,
@@ -40,7 +31,7 @@ final class Links {
             SimSettings settings,
             SimMetrics metrics,
             LinkSender sender,
-            Host kernel) {
+            Kernel kernel) {
         this.timeline = timeline;
         this.network = network;
         this.metrics = metrics;
@@ -61,7 +52,7 @@ final class Links {
         }
         requireSize(node, effect.bytes(), effect.link());
         SimLinkEnd end = new SimLinkEnd(node, effect.to(), effect.link(), State.DIALLING);
-        node.links.add(end);
+        node.links.put(end.id, end);
         long now = timeline.nowNanos();
         timeline.schedule(
                 now + network.oneWayNanos(node.index, effect.to()),
@@ -137,7 +128,7 @@ final class Links {
         }
         SimLinkEnd end = new SimLinkEnd(target, from, target.nextInboundLinkId--, State.HALF_OPEN);
         SimLinkEnd.connect(dialler, end);
-        target.links.add(end);
+        target.links.put(end.id, end);
         metrics.linkSent(from, hello, bytes);
         sender.scheduleArrival(end, replyArrivalNanos, new LinkFrame.Hello(hello), bytes);
     }
@@ -230,7 +221,7 @@ final class Links {
 
     /** Resets all links of a crashed process, as its operating system would. */
     void crash(NodeState node) {
-        for (SimLinkEnd end : node.links.sortedById()) {
+        for (SimLinkEnd end : List.copyOf(node.links.values())) {
             SimLinkEnd peer = end.peerOrNull();
             end.closeNow();
             if (peer != null && !peer.isCut && peer.state != State.CLOSED) {
@@ -241,7 +232,7 @@ final class Links {
 
     /** Closes both ends of all links between two nodes. Messages in flight are lost. */
     void cut(NodeState node, int other) {
-        for (SimLinkEnd end : node.links.sortedById()) {
+        for (SimLinkEnd end : List.copyOf(node.links.values())) {
             if (end.peerNodeIndex == other) {
                 SimLinkEnd peer = end.peerOrNull();
                 cutEnd(end);

@@ -1,7 +1,9 @@
 package dev.banyan.tree.sim;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** Models delay, jitter, loss and partitions between nodes, and computes the arrival times of messages. */
@@ -12,7 +14,9 @@ final class Network {
     private final SimMetrics metrics;
     private final long jitterNanos;
     private final long retransmitNanos;
-    private final DatagramOrder datagramOrder = new DatagramOrder();
+    /** The latest arrival time for each ordered pair of nodes, so that jitter does not reorder their datagrams. */
+    private final Map<Long, Long> lastArrivalNanos = new LinkedHashMap<>();
+
     private final List<SimPartition> partitions = new ArrayList<>();
     private boolean partitionsSettled;
 
@@ -77,7 +81,7 @@ final class Network {
         if (jitterNanos == 0) {
             return arrival;
         }
-        return datagramOrder.orderedArrival(nowNanos, from, to, arrival + jitter());
+        return lastArrivalNanos.merge(((long) from << 32) | to, arrival + jitter(), Math::max);
     }
 
     /** Returns the arrival time of a link message. The caller must keep it from overtaking earlier ones. */

@@ -3,6 +3,8 @@ package dev.banyan.tree.sim;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The simulator's state for one run of a node's process. A restart creates a new instance. */
@@ -20,7 +22,7 @@ final class NodeState {
     boolean frozen;
     final ArrayDeque<Deferred> deferred = new ArrayDeque<>(0);
 
-    final LinkTable links = new LinkTable();
+    final SortedMap<Long, SimLinkEnd> links = new TreeMap<>();
     long nextInboundLinkId = -1; // inbound links have negative IDs, counting down
     long sendBufferedBytes;
 

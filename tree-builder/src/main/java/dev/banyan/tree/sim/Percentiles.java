@@ -28,11 +28,6 @@ public final class Percentiles {
         return of(Arrays.stream(values).asDoubleStream().toArray());
     }
 
-    /** The number of values. */
-    public int count() {
-        return sorted.length;
-    }
-
     /**
      * Returns a percentile by the nearest-rank method.
      *

@@ -118,6 +118,6 @@ final class SimLinkEnd {
         state = State.CLOSED;
         dropUnsent();
         heldByPartition = null;
-        node.links.remove(this);
+        node.links.remove(id, this);
     }
 }

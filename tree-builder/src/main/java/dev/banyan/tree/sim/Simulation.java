@@ -304,7 +304,11 @@ public final class Simulation implements SimView {
     @Override
     public int openLinkCount(int node) {
         NodeState state = kernel.node(node);
-        return state == null ? 0 : state.links.openCount();
+        return state == null
+                ? 0
+                : (int) state.links.values().stream()
+                        .filter(end -> end.state == SimLinkEnd.State.OPEN)
+                        .count();
     }
 
     @Override
