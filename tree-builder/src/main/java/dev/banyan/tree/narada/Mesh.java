@@ -71,7 +71,6 @@ final class Mesh {
     void onReply(NodeId from, MeshMessage.LinkReply reply) {
         KnownMember member = pendingRequests.remove(from);
         if (member == null) {
-            state.counters.outdated++;
             if (reply.answer() == MeshMessage.Answer.ACCEPTED && !state.neighbours.containsKey(from)) {
                 state.send(from, new MeshMessage.Unlink());
             }
@@ -106,7 +105,6 @@ final class Mesh {
 
     /** Drops a link and notifies the neighbour. */
     void drop(Neighbour neighbour) {
-        state.counters.linksDropped++;
         state.send(neighbour.member.id, new MeshMessage.Unlink());
         remove(neighbour);
     }
@@ -227,10 +225,6 @@ final class Mesh {
         if (!member.isLiving() || !hasRoom) {
             state.send(member.id, new MeshMessage.Unlink());
             return;
-        }
-        state.counters.linksAdded++;
-        if (requested.requestPurpose == MeshMessage.Purpose.REPAIR) {
-            state.counters.repairs++;
         }
         addLink(member);
         state.members.resetLimitReported();

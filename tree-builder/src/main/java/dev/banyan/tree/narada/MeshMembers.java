@@ -77,7 +77,6 @@ final class MeshMembers {
         if (member == null) {
             member = new KnownMember(id, NaradaSettings.RTT_SAMPLES);
             if (isFull()) {
-                state.counters.beyondLimit++;
                 reportLimit(id, state.settings.memberLimit());
             } else {
                 admit(member);
@@ -202,7 +201,6 @@ final class MeshMembers {
         if (!isFull()) {
             admit(member);
         } else {
-            state.counters.beyondLimit++;
             reportLimit(member.id, state.settings.memberLimit());
         }
     }

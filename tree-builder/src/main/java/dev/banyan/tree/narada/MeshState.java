@@ -48,15 +48,12 @@ final class MeshState extends BuilderState {
         this.members = new MeshMembers(this);
     }
 
-    /** The counters behind {@link NaradaStats}. */
+    /** Counts of events since the start, which show tests what a member has done without sending a message. */
     static final class Counters {
+        /** Messages ignored because they contain an invalid value or size. */
         long malformed;
-        long outdated;
-        long beyondLimit;
-        long linksAdded;
-        long linksDropped;
+        /** Members that this member declared dead. */
         long deaths;
-        long repairs;
     }
 
     @Nullable

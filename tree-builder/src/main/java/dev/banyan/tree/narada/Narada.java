@@ -95,12 +95,9 @@ public final class Narada implements TreeProtocol {
         return living;
     }
 
-    /** Returns the counters since the start. */
-    public NaradaStats stats() {
-        MeshState.Counters c = state.counters;
-        return new NaradaStats(
-                c.malformed, c.outdated, c.beyondLimit, c.linksAdded, c.linksDropped, c.deaths, c.repairs);
-    }
+MeshState.Counters counters() {
+return state.counters;
+}
 
     /** Offers the neighbours and then the other members as candidate parents, each group nearest first. */
     private void offerCandidates() {
@@ -249,7 +246,6 @@ public final class Narada implements TreeProtocol {
     private void onProbeReply(NodeId from, MeshMessage.ProbeReply message) {
         KnownMember member = state.members.find(from);
         if (member == null || member.probeSentNanos == NEVER || member.probeNonce != message.nonce()) {
-            state.counters.outdated++;
             return;
         }
         state.recordRtt(member, state.now - member.probeSentNanos);

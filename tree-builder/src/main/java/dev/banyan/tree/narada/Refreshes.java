@@ -83,7 +83,6 @@ final class Refreshes {
         }
         KnownMember[] destinations = destinations(neighbour, refresh);
         if (destinations == null) {
-            state.counters.outdated++;
             state.refreshSoon();
             return;
         }

@@ -97,7 +97,6 @@ final class Join {
         failures = 0;
         hops = 0;
         hints.clear();
-        state.counters.walks++;
         sendQuery(topLeader, NiceMessage.TOP);
     }
 
@@ -201,7 +200,6 @@ final class Join {
     }
 
     private void walk() {
-        state.counters.walks++;
         Optional<NodeId> rendezvous = state.rendezvous();
         boolean avoidRendezvous = failures % 2 == 1 && state.contacts.size() > 1;
         if (avoidRendezvous || rendezvous.isEmpty() || rendezvous.get().equals(state.self)) {

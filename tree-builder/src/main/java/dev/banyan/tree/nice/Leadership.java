@@ -224,7 +224,6 @@ final class Leadership {
             above = Optional.of(new ClusterRoster(top.layer, top.term, top.leader, top.membersWithout(state.self)));
             state.send(top.leader, new NiceMessage.Remove(top.layer));
         }
-        state.counters.leadershipTransfers++;
         state.send(successor, new NiceMessage.LeaderTransfer(led, above));
         state.dropLayersFrom(stay ? layer + 1 : layer);
         if (stay) {

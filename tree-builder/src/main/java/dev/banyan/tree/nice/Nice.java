@@ -104,12 +104,9 @@ public final class Nice implements TreeProtocol {
         return rosters;
     }
 
-    /** Returns the counters since the start. */
-    public NiceStats stats() {
-        NiceState.Counters c = state.counters;
-        return new NiceStats(
-                c.malformed, c.outdated, c.splits, c.merges, c.leadershipTransfers, c.takeovers, c.moves, c.walks);
-    }
+NiceState.Counters counters() {
+return state.counters;
+}
 
     private void contactsChanged(List<NodeId> contacts) {
         boolean sameRendezvous = !state.contacts.isEmpty()

@@ -43,16 +43,18 @@ final class NiceState extends BuilderState {
         this.peers = new PeerTable(RTT_SAMPLES);
     }
 
-    /** The counters behind {@link NiceStats}. */
+    /** Counts of events since the start, which show tests what a member has done without sending a message. */
     static final class Counters {
+        /** Messages ignored because they contain an invalid value or size. */
         long malformed;
+        /** Messages ignored because they do not match the current state. */
         long outdated;
+        /** Clusters split by this member as leader. */
         long splits;
-        long merges;
-        long leadershipTransfers;
+        /** Takeovers from a leader that failed, or left without a successor appearing. */
         long takeovers;
+        /** Moves to a cluster with a nearer leader. */
         long moves;
-        long walks;
     }
 
     /** Returns NICE's rendezvous point, the well-known member that joiners ask first. */

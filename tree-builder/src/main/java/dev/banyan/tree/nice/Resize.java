@@ -219,7 +219,6 @@ final class Resize {
         });
         NodeId partner = byDistance.get(cluster.mergeAttempts++ % byDistance.size()).id;
         cluster.mergePauseBeats = MERGE_PAUSE_BEATS;
-        state.counters.merges++;
         if (above.isLedBySelf()) {
             state.send(partner, new NiceMessage.MergeInvite(cluster.layer));
         } else {

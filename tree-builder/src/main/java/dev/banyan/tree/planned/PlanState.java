@@ -19,14 +19,17 @@ final class PlanState extends BuilderState {
         this.vivaldi = new Vivaldi(random);
     }
 
-    /** The counters that {@link PlannedStats} reports and describes. */
+    /** Counts of events since the start, which show tests what a member has done without sending a message. */
     static final class Counters {
+        /** Messages ignored because they contain an invalid value or size. */
         long malformed;
+        /** Messages ignored because they do not match the current state. */
         long outdated;
+        /** Network coordinates of peers that were rejected as implausible. */
         long implausible;
+        /** Heartbeats refused because the roster had reached the member limit. */
         long beyondLimit;
-        int unplaced;
+        /** Plans that this member computed. */
         long plans;
-        long placesSent;
     }
 }

@@ -9,7 +9,6 @@ import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
@@ -96,22 +95,12 @@ public final class Planned implements TreeProtocol {
         return state.vivaldi.coordinate();
     }
 
-    /** Returns the median relative error of recently predicted round-trip times; empty without measurements. */
-    public OptionalDouble coordinateErrorP50() {
-        return state.vivaldi.relativeErrorP50();
+    long rejectedSampleCount() {
+        return state.vivaldi.rejectedCount();
     }
 
-    /** Returns the counters since the start. */
-    public PlannedStats stats() {
-        PlanState.Counters counters = state.counters;
-        return new PlannedStats(
-                counters.malformed,
-                counters.outdated,
-                counters.implausible + state.vivaldi.rejectedCount(),
-                counters.beyondLimit,
-                counters.unplaced,
-                counters.plans,
-                counters.placesSent);
+    PlanState.Counters counters() {
+        return state.counters;
     }
 
     private void updateContacts(List<NodeId> contacts) {

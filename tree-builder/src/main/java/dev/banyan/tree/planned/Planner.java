@@ -108,7 +108,7 @@ final class Planner {
 
     private void replan(Plan current) {
         roster.recordHeartbeat(state.member, state.vivaldi.coordinate());
-        state.counters.unplaced = current.update(roster);
+        current.update(roster);
         state.counters.plans++;
         epoch++;
         lastPlanNanos = state.now;
@@ -132,7 +132,6 @@ final class Planner {
         if (entry.id.equals(state.self)) {
             ownPlacement.onPlaced(state.self, placed);
         } else {
-            state.counters.placesSent++;
             state.send(entry.id, placed);
         }
     }

@@ -99,7 +99,7 @@ class NaradaTest {
         advance(30 * SECOND);
         assertThat(sent(A, MeshMessage.Probe.class)).hasSizeGreaterThanOrEqualTo(3);
         assertThat(narada.members()).containsExactly(ME);
-        assertThat(narada.stats().deaths()).isEqualTo(1);
+        assertThat(narada.counters().deaths).isEqualTo(1);
     }
 
     @Test
@@ -203,6 +203,6 @@ class NaradaTest {
         start(A);
         receive(A, new MeshMessage.LinkRequest(MeshMessage.Purpose.GROW));
         assertThat(receive(A, message)).isEmpty();
-        assertThat(narada.stats().malformed()).isEqualTo(1);
+        assertThat(narada.counters().malformed).isEqualTo(1);
     }
 }

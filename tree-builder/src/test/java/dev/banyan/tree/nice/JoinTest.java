@@ -72,7 +72,7 @@ class JoinTest {
         start();
         solo.receive(A, new NiceMessage.QueryReply(nonce() - 1, 0, A, List.of(A)));
         assertThat(solo.all(NiceMessage.JoinCluster.class)).isEmpty();
-        assertThat(solo.nice.stats().outdated()).isEqualTo(1);
+        assertThat(solo.nice.counters().outdated).isEqualTo(1);
     }
 
     @Test

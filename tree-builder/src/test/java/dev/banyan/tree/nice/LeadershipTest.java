@@ -63,7 +63,7 @@ class LeadershipTest {
         Solo solo = Solo.under(A, FOUR, Optional.empty());
         solo.receive(B, new NiceMessage.LeaderTransfer(List.of(new ClusterRoster(0, 9, ME, FOUR)), Optional.empty()));
         assertThat(solo.nice.clusters().get(0).leader()).isEqualTo(A);
-        assertThat(solo.nice.stats().outdated()).isEqualTo(1);
+        assertThat(solo.nice.counters().outdated).isEqualTo(1);
     }
 
     @Test

@@ -1,15 +1,16 @@
 package dev.banyan.tree.nice;
 
-import dev.banyan.tree.actor.TreeMessageSize;
 import static dev.banyan.tree.nice.Solo.A;
 import static dev.banyan.tree.nice.Solo.B;
 import static dev.banyan.tree.nice.Solo.ME;
 import static dev.banyan.tree.nice.Solo.X;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.actor.TreeMessageSize;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -73,7 +74,7 @@ class MalformedMessageTest {
         List<ClusterRoster> before = solo.nice.clusters();
         List<Effect> effects = solo.nice.handle(solo.now, new Input.Received(A, message));
         assertThat(effects).isEmpty();
-        assertThat(solo.nice.stats().malformed()).isEqualTo(1);
+        assertThat(solo.nice.counters().malformed).isEqualTo(1);
         assertThat(solo.nice.clusters()).isEqualTo(before);
     }
 
@@ -89,8 +90,9 @@ class MalformedMessageTest {
     @Test
     void ofAnotherProtocolIsNotNicesBusiness() {
         Solo solo = Solo.rendezvous();
-        assertThat(solo.nice.handle(solo.now, new Input.Received(X, () -> 1))).isEmpty();
-        assertThat(solo.nice.stats().malformed()).isZero();
+        assertThat(solo.nice.handle(solo.now, new Input.Received(X, new TreeMessage() {})))
+                .isEmpty();
+        assertThat(solo.nice.counters().malformed).isZero();
     }
 
     @Test

@@ -45,7 +45,7 @@ class NiceFailureDetectorTest {
         solo.handle(new Input.LinkClosed(A, "refused", true));
         assertThat(solo.nice.clusters()).containsExactly(new ClusterRoster(0, 2, ME, List.of(ME)));
         assertThat(solo.sentTo(X)).contains(new NiceMessage.JoinCluster(1));
-        assertThat(solo.nice.stats().takeovers()).isEqualTo(1);
+        assertThat(solo.nice.counters().takeovers).isEqualTo(1);
     }
 
     @Test
@@ -87,7 +87,7 @@ class NiceFailureDetectorTest {
         solo.lead(B, 0, 1, List.of(B, C, ME), ABOVE);
         solo.advance(Duration.ofSeconds(3));
         assertThat(solo.nice.clusters().get(0).leader()).isEqualTo(B);
-        assertThat(solo.nice.stats().takeovers()).isZero();
+        assertThat(solo.nice.counters().takeovers).isZero();
     }
 
     @Test

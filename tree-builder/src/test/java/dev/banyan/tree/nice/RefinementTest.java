@@ -50,7 +50,7 @@ class RefinementTest {
         assertThat(solo.nice.clusters().get(0).leader())
                 .as("a stale list does not pull it back")
                 .isEqualTo(X);
-        assertThat(solo.nice.stats().moves()).isEqualTo(1);
+        assertThat(solo.nice.counters().moves).isEqualTo(1);
     }
 
     @Test

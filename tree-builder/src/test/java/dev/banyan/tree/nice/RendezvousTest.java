@@ -74,7 +74,7 @@ class RendezvousTest {
         Solo solo = Solo.rendezvous();
         solo.receive(X, new NiceMessage.PollReply(Y, 9));
         assertThat(solo.all(NiceMessage.Query.class)).isEmpty();
-        assertThat(solo.nice.stats().outdated()).isEqualTo(1);
+        assertThat(solo.nice.counters().outdated).isEqualTo(1);
     }
 
     @Test

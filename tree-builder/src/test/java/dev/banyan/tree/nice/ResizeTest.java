@@ -67,7 +67,7 @@ class ResizeTest {
                 solo.beat(joiners.get(i), 0, row);
             }
         }
-        assertThat(solo.nice.stats().splits()).isEqualTo(1);
+        assertThat(solo.nice.counters().splits).isEqualTo(1);
         NiceMessage.LeaderTransfer transfer = solo.last(NiceMessage.LeaderTransfer.class);
         assertThat(transfer.led()).hasSize(1);
         assertThat(transfer.led().get(0).members()).containsExactlyElementsOf(joiners.subList(4, 8));

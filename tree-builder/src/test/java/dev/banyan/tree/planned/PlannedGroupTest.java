@@ -74,7 +74,7 @@ class PlannedGroupTest {
         world.nodes.get(0).alive = false;
         world.tellContacts();
         world.run(Duration.ofSeconds(4));
-        assertThat(world.nodes.get(1).planned.stats().plans()).isPositive();
+        assertThat(world.nodes.get(1).planned.counters().plans).isPositive();
         assertThat(world.placed()).isEqualTo(28);
         assertThat(world.alive())
                 .allMatch(node -> node.planned
@@ -125,7 +125,7 @@ class PlannedGroupTest {
         world.run(Duration.ofSeconds(30));
         PlannedWorld.Node planner = world.nodes.get(0);
         assertThat(world.placed()).isEqualTo(9);
-        assertThat(planner.planned.stats().beyondLimit()).isGreaterThanOrEqualTo(2);
+        assertThat(planner.planned.counters().beyondLimit).isGreaterThanOrEqualTo(2);
         assertThat(planner.told).hasSize(1).allMatch(TreeEvent.GroupOutgrewBuilder.class::isInstance);
         assertThat(world.alive().stream()
                         .filter(node -> node.told.contains(new TreeEvent.GroupOutgrewBuilder(node.id(), 10))))

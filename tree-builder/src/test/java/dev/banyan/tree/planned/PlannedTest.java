@@ -8,6 +8,7 @@ import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
+import dev.banyan.tree.protocol.TreeMessage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -108,7 +109,7 @@ class PlannedTest {
         receive(OLD, placed(5, A));
         receive(OLD, placed(4, B));
         assertThat(planned.plannedParent()).contains(A);
-        assertThat(planned.stats().outdated()).isEqualTo(1);
+        assertThat(planned.counters().outdated).isEqualTo(1);
     }
 
     @Test
@@ -117,7 +118,7 @@ class PlannedTest {
         receive(OLD, placed(5, A));
         receive(NEXT, placed(9, B));
         assertThat(planned.plannedParent()).contains(A);
-        assertThat(planned.stats().outdated()).isEqualTo(1);
+        assertThat(planned.counters().outdated).isEqualTo(1);
     }
 
     @Test
@@ -147,7 +148,7 @@ class PlannedTest {
         contacts(OLD, ME);
         Coordinate before = planned.coordinate();
         receive(A, new PlanMessage.ProbeReply(77, Samples.at(100)));
-        assertThat(planned.stats().outdated()).isEqualTo(1);
+        assertThat(planned.counters().outdated).isEqualTo(1);
         assertThat(planned.coordinate()).isEqualTo(before);
     }
 
@@ -163,7 +164,7 @@ class PlannedTest {
         now += 30 * MILLI;
         receive(A, new PlanMessage.ProbeReply(probe.nonce(), absurd()));
         assertThat(planned.coordinate()).isEqualTo(before);
-        assertThat(planned.stats().implausible()).isEqualTo(1);
+        assertThat(planned.rejectedSampleCount()).isEqualTo(1);
     }
 
     @Test
@@ -173,8 +174,8 @@ class PlannedTest {
         now += 3 * SECOND;
         assertThat(handle(new Input.Tick()))
                 .noneMatch(e -> e instanceof Effect.Send send && send.message() instanceof PlanMessage.Placed);
-        assertThat(planned.stats().implausible()).isEqualTo(1);
-        assertThat(planned.stats().plans()).isEqualTo(1);
+        assertThat(planned.counters().implausible).isEqualTo(1);
+        assertThat(planned.counters().plans).isEqualTo(1);
     }
 
     @Test
@@ -189,7 +190,7 @@ class PlannedTest {
                 new PlanMessage.Placed(1, Optional.of(B), Collections.nCopies(33, B)),
                 new PlanMessage.Refused(0));
         impossible.forEach(message -> assertThat(receive(A, message)).isEmpty());
-        assertThat(planned.stats().malformed()).isEqualTo(impossible.size());
+        assertThat(planned.counters().malformed).isEqualTo(impossible.size());
     }
 
     @Test
@@ -212,7 +213,7 @@ class PlannedTest {
             NodeId newcomer = Samples.id("n" + i);
             receive(newcomer, new PlanMessage.Here(Samples.member("n" + i, 9 + i, 3), Samples.at(i), 0));
         }
-        assertThat(planned.stats().plans()).isEqualTo(2);
+        assertThat(planned.counters().plans).isEqualTo(2);
     }
 
     @Test
@@ -223,9 +224,9 @@ class PlannedTest {
             now += SECOND;
             handle(new Input.Tick());
         }
-        long plans = planned.stats().plans();
+        long plans = planned.counters().plans;
         List<Effect> effects = receive(A, new PlanMessage.Here(Samples.member("a", 9, 3), Samples.at(20), 1));
-        assertThat(planned.stats().plans()).isEqualTo(plans + 1);
+        assertThat(planned.counters().plans).isEqualTo(plans + 1);
         assertThat(effects).contains(new Effect.Send(A, placed(plans + 1, ME)));
     }
 
@@ -240,8 +241,8 @@ class PlannedTest {
     @Test
     void messagesOfOthersAreNotItsBusiness() {
         contacts(OLD, ME);
-        assertThat(handle(new Input.Received(A, () -> 1))).isEmpty();
-        assertThat(planned.stats().malformed()).isZero();
+        assertThat(handle(new Input.Received(A, new TreeMessage() {}))).isEmpty();
+        assertThat(planned.counters().malformed).isZero();
     }
 
     private static Coordinate absurd() {
