@@ -1,5 +1,6 @@
 package dev.banyan.overlay.engine.state;
 
+import dev.banyan.overlay.base.threads.ThreadPools;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Questions;
@@ -108,23 +109,11 @@ public final class QueryService {
 
     private static final int RESPONDER_THREADS = 8;
     private static final int QUEUED_QUERIES_MAX = 1000;
-    private static final int IDLE_SECONDS = 10;
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Runs the blocking responders of applications, for all nodes of this JVM. */
     private static final class ResponderThreads {
-        static final ThreadPoolExecutor POOL = pool();
-
-        private static ThreadPoolExecutor pool() {
-            ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                    RESPONDER_THREADS,
-                    RESPONDER_THREADS,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(QUEUED_QUERIES_MAX),
-                    LibraryThreads.factory("banyan-answers", true));
-            pool.allowCoreThreadTimeOut(true);
-            return LibraryThreads.endThreadsWithLastNode(pool);
-        }
+        static final ThreadPoolExecutor POOL = LibraryThreads.endThreadsWithLastNode(ThreadPools.queueing(RESPONDER_THREADS, IDLE_TIMEOUT, new LinkedBlockingQueue<>(QUEUED_QUERIES_MAX), LibraryThreads.factory("banyan-answers", true)));
     }
 
     private record OpenQuery(

@@ -1,11 +1,12 @@
 package dev.banyan.overlay.files.fetch;
 
 import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.ThreadPools;
 import dev.banyan.overlay.group.GroupContext;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FetchPool implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(FetchPool.class);
-    private static final long IDLE_SECONDS = 60;
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
     private static final long RETRY_MILLIS = 50;
 
     /** One minute of retries. */
@@ -36,19 +37,13 @@ final class FetchPool implements Executor {
 
     /** @param tasksDescription what the rejection message calls the tasks, such as "downloads" */
     FetchPool(String threadName, int threadsMax, String tasksDescription) {
-        this.threads = new ThreadPoolExecutor(
-                0,
-                threadsMax,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                LibraryThreads.factory(threadName, true),
-                (_, pool) -> {
-                    throw pool.isShutdown()
-                            ? new RejectedExecutionException(GroupContext.STOPPED)
-                            : new FullException("this node is at its limit of " + threadsMax + " concurrent "
-                                    + tasksDescription + "; try again later");
-                });
+        this.threads = ThreadPools.direct(threadsMax, IDLE_TIMEOUT, LibraryThreads.factory(threadName, true));
+        threads.setRejectedExecutionHandler((_, pool) -> {
+            throw pool.isShutdown()
+                    ? new RejectedExecutionException(GroupContext.STOPPED)
+                    : new FullException("this node is at its limit of " + threadsMax + " concurrent " + tasksDescription
+                            + "; try again later");
+        });
     }
 
     /** Runs a task, or throws a {@link RejectedExecutionException} whose message is meant for users. */

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.files.hook;
 
 import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.ThreadPools;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -30,27 +30,16 @@ final class HookThreads {
     HookThreads(String node) {
         this.scheduler = pool(1, "banyan-" + node + "-hooks");
         this.transferPool = pool(TRANSFER_RUNS_MAX, "banyan-" + node + "-hook");
-        this.deploymentPool = new ThreadPoolExecutor(
-                0,
-                DEPLOYMENT_RUNS_MAX,
-                2 * IDLE_TIMEOUT.toSeconds(),
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                transferPool.getThreadFactory(),
-                (task, _) -> transferPool.execute(task));
+        this.deploymentPool =
+                ThreadPools.direct(DEPLOYMENT_RUNS_MAX, IDLE_TIMEOUT.multipliedBy(2), transferPool.getThreadFactory());
+        deploymentPool.setRejectedExecutionHandler((task, _) -> transferPool.execute(task));
     }
 
     private static ThreadPoolExecutor pool(int count, String name) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                count,
-                count,
-                IDLE_TIMEOUT.toSeconds(),
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> LibraryThreads.daemon(name, task),
-                // Tasks are discarded only after shutdown; their work resumes when the node restarts.
-                new ThreadPoolExecutor.DiscardPolicy());
-        threads.allowCoreThreadTimeOut(true);
+        ThreadPoolExecutor threads = ThreadPools.queueing(
+                count, IDLE_TIMEOUT, new LinkedBlockingQueue<>(), task -> LibraryThreads.daemon(name, task));
+        // Tasks are discarded only after shutdown; their work resumes when the node restarts.
+        threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         return threads;
     }
 

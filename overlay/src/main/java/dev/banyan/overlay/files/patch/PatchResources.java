@@ -3,6 +3,7 @@ package dev.banyan.overlay.files.patch;
 import dev.banyan.overlay.base.platform.Scratch;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.ThreadPools;
 import dev.banyan.overlay.engine.bulk.PatchMode;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.files.transfers.SendSettings;
@@ -10,14 +11,13 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /** The threads and directories that the patches of all of a node's groups share. Threads exist only while there is work. Any thread. */
@@ -26,7 +26,7 @@ public final class PatchResources {
     public static final String SENT_DIRECTORY = "sent";
 
     private static final int TASKS_MAX = 256;
-    private static final int IDLE_SECONDS = 2;
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
 
     final PatchMode mode;
     /** Holds the unnamed files of patches and their intermediate data. */
@@ -70,11 +70,9 @@ public final class PatchResources {
     }
 
     private static Executor singleThreadExecutor(String node, String role) {
-        return LibraryThreads.endThreadsWithLastNode(new ThreadPoolExecutor(
-                0,
+        return LibraryThreads.endThreadsWithLastNode(ThreadPools.queueing(
                 1,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
+                IDLE_TIMEOUT,
                 new LinkedBlockingQueue<>(TASKS_MAX),
                 LibraryThreads.factory("banyan-" + node + "-patch-" + role, true)));
     }

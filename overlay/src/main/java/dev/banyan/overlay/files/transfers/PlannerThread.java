@@ -1,32 +1,22 @@
 package dev.banyan.overlay.files.transfers;
 
 import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.ThreadPools;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Computes stripe plans for all nodes of this JVM on one thread, which exits when idle. */
 final class PlannerThread {
-    private static final int IDLE_SECONDS = 1;
-    private static final ExecutorService EXECUTOR = newExecutor();
-
-    private PlannerThread() {}
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
 
     /** The queue needs no limit, because each running transfer has at most one job at a time. */
-    private static ExecutorService newExecutor() {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1,
-                1,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                LibraryThreads.factory("banyan-planner", true));
-        executor.allowCoreThreadTimeOut(true);
-        return LibraryThreads.endThreadsWithLastNode(executor);
-    }
+    private static final ExecutorService EXECUTOR = LibraryThreads.endThreadsWithLastNode(ThreadPools.queueing(
+            1, IDLE_TIMEOUT, new LinkedBlockingQueue<>(), LibraryThreads.factory("banyan-planner", true)));
+
+    private PlannerThread() {}
 
     /** Queues a job. The planner thread runs it, and then calls {@code done} with the job's exception, or null. */
     static void run(Runnable job, Consumer<@Nullable RuntimeException> done) {

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.group.records;
 
 import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.ThreadPools;
 import dev.banyan.overlay.group.records.core.DurableRecord;
 import dev.banyan.overlay.group.records.core.RecordCore;
 import dev.banyan.overlay.group.records.core.RecordId;
@@ -123,15 +124,12 @@ public final class RecordService implements SideChannel {
         this.writer = files.map(RecordWriter::new);
         this.links = links;
         this.core = new RecordCore(stored, this::isAcceptable, new CoreActions());
-        this.thread = new ThreadPoolExecutor(
+        this.thread = ThreadPools.queueing(
                 1,
-                1,
-                THREAD_IDLE_TIMEOUT.toMillis(),
-                TimeUnit.MILLISECONDS,
+                THREAD_IDLE_TIMEOUT,
                 new LinkedBlockingQueue<>(),
-                LibraryThreads.factory("banyan-" + self + "-records", true),
-                new ThreadPoolExecutor.DiscardPolicy());
-        thread.allowCoreThreadTimeOut(true);
+                LibraryThreads.factory("banyan-" + self + "-records", true));
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         files.ifPresent(disk -> damagedFiles.addAll(disk.findDamaged(stored)));
         if (damagedFiles.isEmpty()) {
             damageRepaired.complete(true);

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.net.link;
 
 import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.ThreadPools;
 import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.DefaultNameResolver;
@@ -9,13 +10,12 @@ import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** Resolves host names on a separate thread pool, because the JDK's resolver would block the event loop. */
 final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
@@ -30,8 +30,11 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
     /** The size of the pool. Lookups that hang delay the other lookups only if this many hang at once. */
     private static final int THREADS_MAX = 16;
 
-    private static final int IDLE_SECONDS = 1;
-    private static final Executor THREADS = createPool();
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The queue has no limit, but in practice holds only the pending connection attempts of this JVM's nodes, each of which has a timeout. */
+    private static final Executor THREADS = LibraryThreads.endThreadsWithLastNode(ThreadPools.queueing(
+            THREADS_MAX, IDLE_TIMEOUT, new LinkedBlockingQueue<>(), LibraryThreads.factory("banyan-lookup", true)));
 
     private final boolean picksRandomly;
 
@@ -45,22 +48,6 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
                 .filter(address -> address.getClass() == addresses[0].getClass())
                 .toList();
         return sameFamily.get(ThreadLocalRandom.current().nextInt(sameFamily.size()));
-    }
-
-    /**
-     * Creates the pool. Its queue has no limit, but in practice holds only the pending connection attempts of this
-     * JVM's nodes, each of which has a timeout.
-     */
-    private static Executor createPool() {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                THREADS_MAX,
-                THREADS_MAX,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                LibraryThreads.factory("banyan-lookup", true));
-        threads.allowCoreThreadTimeOut(true);
-        return LibraryThreads.endThreadsWithLastNode(threads);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.engine.bulk.disk;
 
 import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.ThreadPools;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A node's thread pool for disk I/O and hashing, with a bounded queue. Thread-safe. */
 public final class DiskPool implements AutoCloseable {
-    private static final long THREAD_KEEP_ALIVE_SECONDS = 30;
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * The executor for all nodes of this JVM that are configured to share threads. Each node still has its own bound on
@@ -56,17 +57,12 @@ public final class DiskPool implements AutoCloseable {
 
     private static ThreadPoolExecutor newExecutor(int threads, BlockingQueue<Runnable> queue, String threadNamePrefix) {
         AtomicInteger number = new AtomicInteger();
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
+        return ThreadPools.queueing(
                 threads,
-                threads,
-                THREAD_KEEP_ALIVE_SECONDS,
-                TimeUnit.SECONDS,
+                IDLE_TIMEOUT,
                 queue,
                 task -> LibraryThreads.daemon(
-                        threadNamePrefix + number.getAndIncrement(), () -> CpuDemand.runDiskThread(task)),
-                new ThreadPoolExecutor.AbortPolicy());
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
+                        threadNamePrefix + number.getAndIncrement(), () -> CpuDemand.runDiskThread(task)));
     }
 
     /**
