@@ -11,7 +11,8 @@ import java.util.Set;
  * Selects which child of a full member this node should displace, that is, whose slot it should take. The choice minimizes the total
  * {@link ParentCost} of the child's and this node's subtrees.
  */
-final class Displacement {
+record Displacement(
+        AttachContext context, CandidateTable table, MoveMargin margin, ParentCost cost, Exchange exchange) {
     /**
      * The searching node, which would displace a child.
      *
@@ -46,20 +47,6 @@ final class Displacement {
         Option orBetter(long otherCostChange, Optional<NodeId> otherNewParent) {
             return otherCostChange < costChange ? new Option(otherCostChange, otherNewParent) : this;
         }
-    }
-
-    private final AttachContext context;
-    private final CandidateTable table;
-    private final MoveMargin margin;
-    private final ParentCost cost;
-    private final Exchange exchange;
-
-    Displacement(AttachContext context, CandidateTable table, MoveMargin margin, ParentCost cost, Exchange exchange) {
-        this.context = context;
-        this.table = table;
-        this.margin = margin;
-        this.cost = cost;
-        this.exchange = exchange;
     }
 
     /**

@@ -8,17 +8,7 @@ import dev.banyan.tree.latency.Vivaldi;
  * Evaluates an exchange, in which a node that seeks a better parent swaps positions with a child of a full member. Both keep their
  * subtrees. The child's round-trip time to its new parent is predicted pessimistically; the child measures that time before moving.
  */
-final class Exchange {
-    private final MoveMargin margin;
-    private final ParentCost cost;
-    private final Vivaldi vivaldi;
-
-    Exchange(MoveMargin margin, ParentCost cost, Vivaldi vivaldi) {
-        this.margin = margin;
-        this.cost = cost;
-        this.vivaldi = vivaldi;
-    }
-
+record Exchange(MoveMargin margin, ParentCost cost, Vivaldi vivaldi) {
     /**
      * Evaluates the swap in which the searching node takes the child's position, and the child moves below the
      * searching node's current parent.

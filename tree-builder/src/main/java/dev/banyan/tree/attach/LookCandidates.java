@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Selects the peers that a search for a better parent (a look) should probe. Unmeasured round-trip times are predicted from network
  * coordinates. The predictions are deliberately low, so that an inaccurate one wastes a probe rather than hiding a better parent.
  */
-final class LookCandidates {
+record LookCandidates(AttachContext context, CandidateTable table, ParentCost cost, Vivaldi vivaldi) {
     /** The maximum number of peers that a look probes because their recent positions promise an improvement. */
     private static final int FRESH_PEERS_MAX = 8;
 
@@ -28,18 +28,6 @@ final class LookCandidates {
     private static final int STALE_PEERS_MAX = 6;
 
     private record RankedPeer(NodeId node, long sortKey) {}
-
-    private final AttachContext context;
-    private final CandidateTable table;
-    private final ParentCost cost;
-    private final Vivaldi vivaldi;
-
-    LookCandidates(AttachContext context, CandidateTable table, ParentCost cost, Vivaldi vivaldi) {
-        this.context = context;
-        this.table = table;
-        this.cost = cost;
-        this.vivaldi = vivaldi;
-    }
 
     /**
      * Returns a limited number of peers whose cost might be below {@code boundNanos}. Attached peers with a recent

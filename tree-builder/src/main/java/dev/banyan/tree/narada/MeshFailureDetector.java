@@ -3,15 +3,7 @@ package dev.banyan.tree.narada;
 import java.util.ArrayList;
 
 /** Detects dead neighbours. A silent neighbour is probed several times, and is declared dead if it does not respond. */
-final class MeshFailureDetector {
-    private final MeshState state;
-    private final Mesh mesh;
-
-    MeshFailureDetector(MeshState state, Mesh mesh) {
-        this.state = state;
-        this.mesh = mesh;
-    }
-
+record MeshFailureDetector(MeshState state, Mesh mesh) {
     /** Probes silent neighbours or declares them dead. Removes leaving neighbours that no longer linger. */
     void tick() {
         for (Neighbour neighbour : new ArrayList<>(state.neighbours.values())) {

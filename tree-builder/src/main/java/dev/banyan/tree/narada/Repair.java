@@ -13,15 +13,7 @@ import java.util.List;
  * <p>The checks are randomised so that the whole group sends each suspect about one request per
  * {@code refresh-interval}. If a suspicion lasts for another member timeout, this node sends the request in any case.
  */
-final class Repair {
-    private final MeshState state;
-    private final Mesh mesh;
-
-    Repair(MeshState state, Mesh mesh) {
-        this.state = state;
-        this.mesh = mesh;
-    }
-
+record Repair(MeshState state, Mesh mesh) {
     /** Requests links to some suspects and to contacts not known to be alive. Called once per refresh interval. */
     void checkSuspects() {
         List<KnownMember> suspects = updateSuspects();

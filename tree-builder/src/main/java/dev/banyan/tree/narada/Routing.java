@@ -12,13 +12,7 @@ import org.jspecify.annotations.Nullable;
  * through a member that has failed or left is rejected too, unless that member left less than {@link
  * NaradaSettings#LEAVE_LINGER} ago.
  */
-final class Routing {
-    private final MeshState state;
-
-    Routing(MeshState state) {
-        this.state = state;
-    }
-
+record Routing(MeshState state) {
     /**
      * Recomputes all routes. If a next hop has changed, the neighbours are told before the periodic refresh. They
      * need to know the next hops because, in the shortest-path tree of a source, this member is the child of its next

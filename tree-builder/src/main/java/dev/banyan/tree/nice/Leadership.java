@@ -13,22 +13,8 @@ import java.util.Optional;
  * <p>Deviation from the NICE paper: the new leader takes the old leader's place in all upper layers, so that one transfer
  * repairs them all. In the paper, the new leader inherits one layer, and each layer above holds an election.
  */
-final class Leadership {
+record Leadership(NiceState state, Join join, HeartBeats heartBeats, Refinement refinement, Rendezvous rendezvous) {
     private static final int STABLE_BEATS_MIN = 3;
-
-    private final NiceState state;
-    private final Join join;
-    private final HeartBeats heartBeats;
-    private final Refinement refinement;
-    private final Rendezvous rendezvous;
-
-    Leadership(NiceState state, Join join, HeartBeats heartBeats, Refinement refinement, Rendezvous rendezvous) {
-        this.state = state;
-        this.join = join;
-        this.heartBeats = heartBeats;
-        this.refinement = refinement;
-        this.rendezvous = rendezvous;
-    }
 
     /** Transfers the leadership of at most one stable cluster to its centre, if the gain satisfies {@link Refinement#isGainSufficient}. */
     void transferIfWorthwhile() {

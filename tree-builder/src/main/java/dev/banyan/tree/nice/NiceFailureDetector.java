@@ -12,19 +12,7 @@ import java.util.Optional;
  * over, and so on. The cluster therefore gets a leader even if the members disagree about the ranking, or the most
  * central one has failed too.
  */
-final class NiceFailureDetector {
-    private final NiceState state;
-    private final Join join;
-    private final Resize resize;
-    private final Leadership leadership;
-
-    NiceFailureDetector(NiceState state, Join join, Resize resize, Leadership leadership) {
-        this.state = state;
-        this.join = join;
-        this.resize = resize;
-        this.leadership = leadership;
-    }
-
+record NiceFailureDetector(NiceState state, Join join, Resize resize, Leadership leadership) {
     /** Checks every cluster for members that have timed out. */
     void checkTimeouts() {
         for (Cluster cluster : new ArrayList<>(state.layers)) {

@@ -13,24 +13,12 @@ import java.util.Optional;
  * taken effect before the next begins ("leader confirmed" in OverSim). A cluster of at least 6 times k members is split
  * without waiting.
  */
-final class Resize {
+record Resize(NiceState state, Join join, HeartBeats heartBeats, Rendezvous rendezvous) {
     private static final int STABLE_BEATS_MIN = 2;
     /** After this many beats without change, an oversized cluster is split even if some distances are unknown. */
     private static final int FORCED_SPLIT_BEATS = 4;
 
     private static final int MERGE_PAUSE_BEATS = 3;
-
-    private final NiceState state;
-    private final Join join;
-    private final HeartBeats heartBeats;
-    private final Rendezvous rendezvous;
-
-    Resize(NiceState state, Join join, HeartBeats heartBeats, Rendezvous rendezvous) {
-        this.state = state;
-        this.join = join;
-        this.heartBeats = heartBeats;
-        this.rendezvous = rendezvous;
-    }
 
     /** Checks the size of every cluster that this member leads, lowest layer first. */
     void checkSizes() {

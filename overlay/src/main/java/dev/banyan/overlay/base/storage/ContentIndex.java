@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * Finds stored files by digest or length. The {@link StorageArea}s derive their answers from their directories, so there is no index
  * file that could be lost or out of date. Every result is only a candidate, which the caller verifies. Blocking; thread-safe.
  */
-public final class ContentIndex {
+public record ContentIndex(List<StorageArea> areas) {
     /** The minimum length for a search by length. Shorter files are cheaper to transfer than to find. */
     public static final long FILE_BYTES_MIN = 1 << 20;
 
@@ -36,12 +36,6 @@ public final class ContentIndex {
     private static final Pattern HEX = Pattern.compile("[0-9a-f]{64}");
 
     private record Candidate(Path path, BasicFileAttributes attributes) {}
-
-    private final List<StorageArea> areas;
-
-    ContentIndex(List<StorageArea> areas) {
-        this.areas = areas;
-    }
 
     /** Returns distinct files of this length that were stored with this SHA-256, given in hexadecimal digits. */
     public List<Path> withDigest(String hex, long bytes) {

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  *
  * <p>Immutable and thread-safe.
  */
-final class BulkCodec {
+record BulkCodec(TransferHeader header) {
     static final int HAVE = FrameTypes.BULK_CONTROL_FIRST;
     static final int UPSTREAM = FrameTypes.BULK_CONTROL_FIRST + 1;
     static final int STOPPED = FrameTypes.BULK_CONTROL_FIRST + 2;
@@ -64,12 +64,6 @@ final class BulkCodec {
      * than a link can ever carry.
      */
     static final long BYTE_COUNT_MAX = 1L << 60;
-
-    private final TransferHeader header;
-
-    BulkCodec(TransferHeader header) {
-        this.header = header;
-    }
 
     /** Whether {@link #decode} accepts the type. It does not accept fragments, which must be reassembled first. */
     static boolean supportsFrameType(int type) {

@@ -9,22 +9,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Executes the {@link LiveEffect}s that one group's {@code LiveCore} emits. Use it only on the group's event loop. */
-final class EffectRunner implements StreamHost {
-    private final LiveShell shell;
-    private final LinkPorts ports;
-    private final LiveLogs logs;
-    private final LocalEndpoints endpoints;
-    private final Consumer<LiveEffect> events;
-
-    EffectRunner(
-            LiveShell shell, LinkPorts ports, LiveLogs logs, LocalEndpoints endpoints, Consumer<LiveEffect> events) {
-        this.shell = shell;
-        this.ports = ports;
-        this.logs = logs;
-        this.endpoints = endpoints;
-        this.events = events;
-    }
-
+record EffectRunner(
+        LiveShell shell, LinkPorts ports, LiveLogs logs, LocalEndpoints endpoints, Consumer<LiveEffect> events)
+        implements StreamHost {
     @Override
     public void settled() {
         shell.settled();

@@ -12,13 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Splits an oversized frame into several of the same kind, by distributing the entries of its lists among them. */
-final class FrameSplitter {
-    private final int limitBytes;
-
-    FrameSplitter(int limitBytes) {
-        this.limitBytes = limitBytes;
-    }
-
+record FrameSplitter(int limitBytes) {
     /**
      * Returns the parts in order. A frame of a kind that cannot be split is returned unchanged, even if it is too long.
      */

@@ -19,20 +19,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Signs and verifies a group's state entries. A signature covers entry digests and certificates. Thread-safe. */
-public final class EntrySeals {
+/**
+ * Signs and verifies a group's state entries. A signature covers entry digests and certificates. Thread-safe.
+ *
+ * @param signatures this node's signer and verifier, which must have a certificate
+ */
+public record EntrySeals(String group, MessageSignatures signatures) {
     private static final int DIGEST_BYTES = 32;
 
     private record OwnerAndSeal(String owner, Seal seal) {}
-
-    private final String group;
-    private final MessageSignatures signatures;
-
-    /** @param signatures this node's signer and verifier, which must have a certificate */
-    public EntrySeals(String group, MessageSignatures signatures) {
-        this.group = group;
-        this.signatures = signatures;
-    }
 
     /** Signs entries of one owner with this node's key. */
     public Seal sign(List<Entry> entries) {

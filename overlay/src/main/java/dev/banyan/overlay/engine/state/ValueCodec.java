@@ -8,13 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Applies an application's codec, and converts its failures to an {@link OverlayException} that says which value failed. */
-final class ValueCodec<T> {
-    private final TopicCodec<T> codec;
-
-    ValueCodec(TopicCodec<T> codec) {
-        this.codec = codec;
-    }
-
+record ValueCodec<T>(TopicCodec<T> codec) {
     /** Returns the encoded value in a new array. */
     byte[] encode(T value, String valueDescription) {
         try {

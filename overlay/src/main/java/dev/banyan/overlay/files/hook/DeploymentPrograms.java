@@ -8,17 +8,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Runs the health checks and lifecycle hooks of deployments, which bypass the {@link HookQueue}. Thread-safe; no method blocks. */
-public final class DeploymentPrograms {
-    private final HookRecords records;
-    private final HookThreads threads;
-    private final HookLauncher launcher;
-
-    DeploymentPrograms(HookRecords records, HookThreads threads, HookLauncher launcher) {
-        this.records = records;
-        this.threads = threads;
-        this.launcher = launcher;
-    }
-
+public record DeploymentPrograms(HookRecords records, HookThreads threads, HookLauncher launcher) {
     /**
      * Runs a health check once.
      *

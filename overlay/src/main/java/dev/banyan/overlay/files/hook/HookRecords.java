@@ -21,17 +21,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores each {@link HookRecord} in the file {@code TARGET-TRANSFER.json}, named by digests of its target path and
  * transfer ID. A target has any number of pending records and at most one finished one. Blocking; any thread.
+ *
+ * @param directory created with the first record
  */
-final class HookRecords {
+record HookRecords(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(HookRecords.class);
     private static final String SUFFIX = ".json";
-
-    private final Path directory;
-
-    /** @param directory created with the first record */
-    HookRecords(Path directory) {
-        this.directory = directory;
-    }
 
     private Path fileOf(String target, String transfer) {
         return directory.resolve(Digests.fileNameToken(target) + "-" + Digests.fileNameToken(transfer) + SUFFIX);

@@ -19,18 +19,10 @@ import java.util.function.IntSupplier;
  * Compares a new release of a directory with the members' earlier releases before it is sent. This keeps an omitted
  * option from lowering the number of retained versions or spreading the directory to more members. Thread-safe.
  */
-public final class ReleasePreflight {
+public record ReleasePreflight(String self, Questions<String, List<HeldVersion>> versionQuery) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(20);
     private static final int LISTED_MEMBERS_MAX = 20;
-
-    private final String self;
-    private final Questions<String, List<HeldVersion>> versionQuery;
-
-    ReleasePreflight(String self, Questions<String, List<HeldVersion>> versionQuery) {
-        this.self = self;
-        this.versionQuery = versionQuery;
-    }
 
     /**
      * Starts to check a release. The returned supplier blocks until the recipients have responded, and gives the number of previous versions

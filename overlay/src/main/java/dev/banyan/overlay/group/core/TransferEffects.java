@@ -7,19 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Executes the transfer coordinator's effects that concern the tree. {@link TransferActions} gets the others. */
-final class TransferEffects {
-    private final GroupCore group;
-    private final TreeLinks links;
-    private final GroupActions actions;
-    private final Supplier<TransferActions> transfers;
-
-    TransferEffects(GroupCore group, TreeLinks links, GroupActions actions, Supplier<TransferActions> transfers) {
-        this.group = group;
-        this.links = links;
-        this.actions = actions;
-        this.transfers = transfers;
-    }
-
+record TransferEffects(GroupCore group, TreeLinks links, GroupActions actions, Supplier<TransferActions> transfers) {
     void execute(CoordinatorEffect effect) {
         switch (effect) {
             case CoordinatorEffect.SendMessage send -> {

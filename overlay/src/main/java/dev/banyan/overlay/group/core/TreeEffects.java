@@ -6,19 +6,7 @@ import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 
 /** Executes the effects of the {@code Attachment}, which maintains this node's position in the tree. Maps peers to link numbers. */
-final class TreeEffects {
-    private final GroupCore group;
-    private final TreeLinks links;
-    private final GroupActions actions;
-    private final Pacing pacing;
-
-    TreeEffects(GroupCore group, TreeLinks links, GroupActions actions, Pacing pacing) {
-        this.pacing = pacing;
-        this.group = group;
-        this.links = links;
-        this.actions = actions;
-    }
-
+record TreeEffects(GroupCore group, TreeLinks links, GroupActions actions, Pacing pacing) {
     void execute(Effect effect) {
         switch (effect) {
             case Effect.Send send -> actions.sendMail(send.to(), send.message());

@@ -8,14 +8,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Adds a node's metrics for one group to a {@link MetricList}: tree, transfers, topics and deployments. */
-final class GroupMetrics {
+record GroupMetrics(MetricList metrics) {
     private static final double MILLIS_PER_SECOND = 1e3;
-
-    private final MetricList metrics;
-
-    GroupMetrics(MetricList metrics) {
-        this.metrics = metrics;
-    }
 
     void add(NodeStatus status) {
         metrics.info(

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * index is written with the messages, so every store that has a message knows its key. A key outlives the purge or expiry of its messages,
  * because the request has taken effect nonetheless. Blocks; one thread at a time.
  */
-final class MessageKeys {
+record MessageKeys(Sqlite sql) {
     static final Duration AGE_MAX = Duration.ofHours(24);
     static final int KEYS_MAX = 1_000_000;
     static final int KEY_LENGTH_MAX = 64;
@@ -34,12 +34,6 @@ final class MessageKeys {
         boolean isValid() {
             return publisher != null && publisher.node() != null && first > 0 && count > 0;
         }
-    }
-
-    private final Sqlite sql;
-
-    MessageKeys(Sqlite sql) {
-        this.sql = sql;
     }
 
     /** Adds the keys of a well-formed chunk, in the caller's transaction. If a key was published more than once, its first publication is kept. */

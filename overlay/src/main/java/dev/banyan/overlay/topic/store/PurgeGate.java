@@ -19,19 +19,11 @@ import java.util.concurrent.TimeUnit;
  * purge carries its author's signature, so any node may deliver it. The signature covers the stamp, so replaying a
  * purge deletes nothing newer.
  */
-final class PurgeGate {
+record PurgeGate(StoreHost host, StoreClock clock) {
     private static final String FORMAT = "purge 1";
     private static final String SETTING = "banyan.topic.purge-from";
     private static final String STAMP_AHEAD =
             "its time is ahead of the store's clock; synchronize the clocks, and set banyan.topic.stores on the purging node";
-
-    private final StoreHost host;
-    private final StoreClock clock;
-
-    PurgeGate(StoreHost host, StoreClock clock) {
-        this.host = host;
-        this.clock = clock;
-    }
 
     /**
      * Creates a purge with this node as its author. It is signed whenever possible, because the node does not know

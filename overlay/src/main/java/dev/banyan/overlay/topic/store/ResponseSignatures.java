@@ -17,28 +17,20 @@ import org.jspecify.annotations.Nullable;
  * Signs the responses of this node's store on request, and verifies those of other stores. A signature covers the
  * caller's nonce and request, the response, the store's announced ID and topic patterns, and its {@linkplain
  * StoreClock#trustedTime trusted time}.
+ *
+ * @param self supplies the ID and topic patterns that this node's store has announced
+ * @param clock the clock of this node's store; null if it has no store
  */
-final class ResponseSignatures {
+record ResponseSignatures(
+        StoreHost host,
+        Supplier<Optional<KnownStore>> self,
+        @Nullable StoreClock clock) {
     private static final String FORMAT = "response 1";
     private static final int NONCE_BYTES = 16;
 
     /** Created at the first use, because seeding it takes time. */
     private static final class Nonces {
         static final SecureRandom RANDOM = new SecureRandom();
-    }
-
-    private final StoreHost host;
-    private final Supplier<Optional<KnownStore>> self;
-    private final @Nullable StoreClock clock;
-
-    /**
-     * @param self supplies the ID and topic patterns that this node's store has announced
-     * @param clock the clock of this node's store; null if it has no store
-     */
-    ResponseSignatures(StoreHost host, Supplier<Optional<KnownStore>> self, @Nullable StoreClock clock) {
-        this.host = host;
-        this.self = self;
-        this.clock = clock;
     }
 
     /** Wraps a request, so that the store signs its response. */

@@ -3,13 +3,7 @@ package dev.banyan.overlay.topic.store;
 import java.sql.SQLException;
 
 /** Accesses the table of named integers in {@code messages.db}. A counter that was never written is 0. Blocks; one thread at a time. */
-final class StoreCounters {
-
-    private final Sqlite sql;
-
-    StoreCounters(Sqlite sql) {
-        this.sql = sql;
-    }
+record StoreCounters(Sqlite sql) {
 
     long get(String name) throws SQLException {
         return sql.queryLong("SELECT value FROM counters WHERE name = ?", name);

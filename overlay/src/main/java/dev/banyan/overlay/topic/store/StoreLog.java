@@ -12,7 +12,7 @@ import java.util.Optional;
  * at a stamp, a time of the {@link StoreClock}. A message has the lowest stamp among the marks that cover it, so marks can be copied between
  * stores in any order. Blocks; one thread at a time.
  */
-final class StoreLog {
+record StoreLog(Sqlite sql) {
 
     /** A mark: messages up to {@code last} existed at {@code stamp}. {@code stream} is the stream's row ID. */
     record Row(long stream, long last, long stamp) {}
@@ -22,12 +22,6 @@ final class StoreLog {
 
     private static final String SELECT_MARKS = "SELECT stream, last, stamp FROM marks ";
     private static final String JSON_IDS = "(SELECT value FROM json_each(?))";
-
-    private final Sqlite sql;
-
-    StoreLog(Sqlite sql) {
-        this.sql = sql;
-    }
 
     /**
      * Adds a mark, unless its messages already have this or a lower stamp, and deletes the marks that the new mark

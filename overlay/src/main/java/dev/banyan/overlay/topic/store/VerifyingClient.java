@@ -18,19 +18,9 @@ import org.jspecify.annotations.Nullable;
  * publisher has signed. A store that returns a forged message then looks like one that lacks it, so the caller turns to
  * the other stores.
  */
-final class VerifyingClient implements StoreClient {
+record VerifyingClient(StoreHost host, BatchVerifier verifier, StoreClient client) implements StoreClient {
     /** The number of further messages that each extra read requests, in search of a signature for those received. */
     private static final int READ_AHEAD = 1024;
-
-    private final StoreHost host;
-    private final BatchVerifier verifier;
-    private final StoreClient client;
-
-    VerifyingClient(StoreHost host, BatchVerifier verifier, StoreClient client) {
-        this.host = host;
-        this.verifier = verifier;
-        this.client = client;
-    }
 
     @Override
     public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> onResponse) {

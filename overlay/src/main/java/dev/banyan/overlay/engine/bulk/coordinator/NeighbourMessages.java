@@ -7,35 +7,15 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.Optional;
 
 /** Validates the transfer messages from tree neighbours and dispatches them. */
-final class NeighbourMessages {
-    private final Neighbourhood neighbourhood;
-    private final KnownTransfers transfers;
-    private final TransferLifecycle lifecycle;
-    private final Planning planning;
-    private final RouteDistribution routes;
-    private final AccessReports accessReports;
-    private final FetchLeases leases;
-    private final SiteSlots slots;
-
-    NeighbourMessages(
-            Neighbourhood neighbourhood,
-            KnownTransfers transfers,
-            TransferLifecycle lifecycle,
-            Planning planning,
-            RouteDistribution routes,
-            AccessReports accessReports,
-            FetchLeases leases,
-            SiteSlots slots) {
-        this.neighbourhood = neighbourhood;
-        this.transfers = transfers;
-        this.lifecycle = lifecycle;
-        this.planning = planning;
-        this.routes = routes;
-        this.accessReports = accessReports;
-        this.leases = leases;
-        this.slots = slots;
-    }
-
+record NeighbourMessages(
+        Neighbourhood neighbourhood,
+        KnownTransfers transfers,
+        TransferLifecycle lifecycle,
+        Planning planning,
+        RouteDistribution routes,
+        AccessReports accessReports,
+        FetchLeases leases,
+        SiteSlots slots) {
     /** Handles a message, unless its sender is not a neighbour. */
     void dispatch(NodeId from, TransferMessage message, long nowNanos) {
         LinkRole role = neighbourhood.role(from);

@@ -25,31 +25,15 @@ import java.util.function.Consumer;
  * <p>In two cases, each member receives only its own route instead of the whole plan: if the plan is large, and if the
  * transfer is addressed to a selection. See {@link RouteDistribution}.
  */
-final class Planning {
+record Planning(
+        Neighbourhood neighbourhood,
+        CoordinatorSettings settings,
+        MemberTracker roster,
+        Upstreams upstreams,
+        RouteDistribution routes,
+        Consumer<CoordinatorEffect> effects) {
     /** A plan with more seats than this, about 4 KiB, is divided into routes. */
     private static final int UNDIVIDED_PLAN_SEATS_MAX = 48;
-
-    private final Neighbourhood neighbourhood;
-    private final CoordinatorSettings settings;
-    private final MemberTracker roster;
-    private final Upstreams upstreams;
-    private final RouteDistribution routes;
-    private final Consumer<CoordinatorEffect> effects;
-
-    Planning(
-            Neighbourhood neighbourhood,
-            CoordinatorSettings settings,
-            MemberTracker roster,
-            Upstreams upstreams,
-            RouteDistribution routes,
-            Consumer<CoordinatorEffect> effects) {
-        this.neighbourhood = neighbourhood;
-        this.settings = settings;
-        this.roster = roster;
-        this.upstreams = upstreams;
-        this.routes = routes;
-        this.effects = effects;
-    }
 
     /**
      * Sends each neighbour the next part of the plan that it lacks. On the root, also starts a planning job if one is

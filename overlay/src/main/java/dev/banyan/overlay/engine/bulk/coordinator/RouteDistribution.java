@@ -23,7 +23,12 @@ import org.jspecify.annotations.Nullable;
  * member follows its own route and forwards those of its descendants. All members learn the version of the plan. A
  * member that takes part in the transfer but has no route of that version asks the root for its route.
  */
-final class RouteDistribution {
+record RouteDistribution(
+        Neighbourhood neighbourhood,
+        CoordinatorSettings settings,
+        GroupView group,
+        MemberTracker memberTracker,
+        Upstreams upstreams) {
     /** The maximum number of routes that the root sends in one turn of its event loop. */
     private static final int ROUTES_PER_TURN_MAX = 32;
 
@@ -35,25 +40,6 @@ final class RouteDistribution {
     private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(3);
 
     private static final int SEATS_PER_TIMEOUT = 2000;
-
-    private final Neighbourhood neighbourhood;
-    private final CoordinatorSettings settings;
-    private final GroupView group;
-    private final MemberTracker memberTracker;
-    private final Upstreams upstreams;
-
-    RouteDistribution(
-            Neighbourhood neighbourhood,
-            CoordinatorSettings settings,
-            GroupView group,
-            MemberTracker memberTracker,
-            Upstreams upstreams) {
-        this.neighbourhood = neighbourhood;
-        this.settings = settings;
-        this.group = group;
-        this.memberTracker = memberTracker;
-        this.upstreams = upstreams;
-    }
 
     /** Starts to distribute a plan that this node has made as the root. */
     void begin(TransferRecord transfer, StripePlan plan, List<Route> routes) {

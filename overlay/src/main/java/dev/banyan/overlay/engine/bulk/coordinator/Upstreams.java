@@ -12,23 +12,11 @@ import java.util.function.Consumer;
  * Uses a transfer's plan to choose this node's upstreams and the peers that it dials. A planned
  * parent is <em>lost</em> if a dial or link to it has failed, and is then replaced by a backup from the plan.
  */
-final class Upstreams {
-    private final Neighbourhood neighbourhood;
-    private final TransferLifecycle lifecycle;
-    private final DialReports reports;
-    private final Consumer<CoordinatorEffect> effects;
-
-    Upstreams(
-            Neighbourhood neighbourhood,
-            TransferLifecycle lifecycle,
-            DialReports reports,
-            Consumer<CoordinatorEffect> effects) {
-        this.neighbourhood = neighbourhood;
-        this.lifecycle = lifecycle;
-        this.reports = reports;
-        this.effects = effects;
-    }
-
+record Upstreams(
+        Neighbourhood neighbourhood,
+        TransferLifecycle lifecycle,
+        DialReports reports,
+        Consumer<CoordinatorEffect> effects) {
     /** Applies a new plan. {@code selected} is true if the root has named this node as a recipient in a selection. */
     void applyPlan(TransferRecord transfer, Routing routing, boolean selected, long nowNanos) {
         transfer.routing = routing;

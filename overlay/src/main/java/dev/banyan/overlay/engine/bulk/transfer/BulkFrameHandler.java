@@ -8,13 +8,7 @@ import java.util.Optional;
  * Handles the control frames that peers send during one file transfer. A protocol violation closes the link with a
  * reason, and changes nothing else.
  */
-final class BulkFrameHandler {
-    private final TransferState state;
-
-    BulkFrameHandler(TransferState state) {
-        this.state = state;
-    }
-
+record BulkFrameHandler(TransferState state) {
     void handle(BulkPeer link, BulkFrame frame) {
         boolean mayComeFirst = frame instanceof BulkFrame.HaveMap
                 || frame instanceof BulkFrame.PureRelay

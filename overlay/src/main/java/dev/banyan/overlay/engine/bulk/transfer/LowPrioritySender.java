@@ -13,7 +13,7 @@ import java.util.List;
  * pull that cannot be served soon is declined, so that the peer can ask another member without receiving the chunk
  * twice.
  */
-final class LowPrioritySender {
+record LowPrioritySender(TransferState state) {
     /** How long a pull can wait in the queue before it is declined. */
     static final long PULL_TIMEOUT_NANOS = 500_000_000;
 
@@ -25,12 +25,6 @@ final class LowPrioritySender {
      * peer with spare upload capacity relative to one without. Applies only while this node is itself saturated.
      */
     private static final int PREFERRED_WEIGHT = 3;
-
-    private final TransferState state;
-
-    LowPrioritySender(TransferState state) {
-        this.state = state;
-    }
 
     /** Declines the pulls that cannot be served, and sends as many chunks as capacity allows. */
     void update() {

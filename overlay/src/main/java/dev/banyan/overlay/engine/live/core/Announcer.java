@@ -9,14 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Announces streams to neighbours, and sends them updates of each stream's position (the range of bytes in the log) and
  * low watermark (floor). Only the latest values are sent, so the pending state is bounded.
  */
-final class Announcer {
+record Announcer(LiveState state) {
     private static final int ENTRIES_PER_FRAME = 64;
-
-    private final LiveState state;
-
-    Announcer(LiveState state) {
-        this.state = state;
-    }
 
     /**
      * Announces a stream on a link, unless it is already announced there, or was refused repeatedly and the retry is

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates the control frames and stream data from neighbours, and dispatches them to the parts of {@link LiveCore}.
  */
-final class FrameDispatcher {
+record FrameDispatcher(LiveState state, Components components) {
     record Components(
             Neighbours neighbours,
             Interests interests,
@@ -17,14 +17,6 @@ final class FrameDispatcher {
             Upstreams upstreams,
             ArchiveFetches fetches,
             Absences absences) {}
-
-    private final LiveState state;
-    private final Components components;
-
-    FrameDispatcher(LiveState state, Components components) {
-        this.state = state;
-        this.components = components;
-    }
 
     void frameReceived(PeerLink link, LiveFrame frame) {
         link.lastFrameNanos = state.elapsedNanos();

@@ -6,29 +6,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the opening and closing of this node's tree links, and cleans up the state of closed links. */
-final class Neighbours {
-    private final LiveState state;
-    private final Interests interests;
-    private final Upstreams upstreams;
-    private final LiveRoster roster;
-    private final LiveReports reports;
-    private final RootTasks rootTasks;
-
-    Neighbours(
-            LiveState state,
-            Interests interests,
-            Upstreams upstreams,
-            LiveRoster roster,
-            LiveReports reports,
-            RootTasks rootTasks) {
-        this.state = state;
-        this.interests = interests;
-        this.upstreams = upstreams;
-        this.roster = roster;
-        this.reports = reports;
-        this.rootTasks = rootTasks;
-    }
-
+record Neighbours(
+        LiveState state,
+        Interests interests,
+        Upstreams upstreams,
+        LiveRoster roster,
+        LiveReports reports,
+        RootTasks rootTasks) {
     void opened(int linkNumber, NodeId peer, LinkRole role) {
         PeerLink link = new PeerLink(linkNumber, peer, role, state.settings.unsentLimitBytes());
         state.links.put(link.number, link);

@@ -7,7 +7,7 @@ package dev.banyan.overlay.engine.live.core;
  * {@code banyan.live.replay} older bytes are kept for late subscribers while memory allows. The window grows with its
  * usage ({@link StreamState#windowUsage}), up to the stream's share of the {@link MemoryBudget}.
  */
-final class Retention {
+record Retention(LiveState state, SlowReaderDetector slowReaderDetector) {
     private static final int STEPS_PER_WINDOW = 16;
     private static final int BOUNDARIES_PER_WINDOW = 128;
 
@@ -26,14 +26,6 @@ final class Retention {
      * to limit throughput if the round-trip time is at most {@link #WINDOW_USAGE_FACTOR} times this interval.
      */
     private static final long USAGE_INTERVAL_NANOS = 100_000_000;
-
-    private final LiveState state;
-    private final SlowReaderDetector slowReaderDetector;
-
-    Retention(LiveState state, SlowReaderDetector slowReaderDetector) {
-        this.state = state;
-        this.slowReaderDetector = slowReaderDetector;
-    }
 
     /** Returns the minimum distance between the message boundaries that a log remembers, which bounds their number. */
     long boundarySpacingBytes() {

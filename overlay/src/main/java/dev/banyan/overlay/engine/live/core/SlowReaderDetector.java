@@ -12,15 +12,7 @@ import java.util.List;
  * ancestor does. A subscription with the policy {@link SlowPolicy#BLOCK} is never demoted, nor is a child whose subtree
  * contains such a subscription. Instead, each ancestor reports to the operator which child it is waiting for.
  */
-final class SlowReaderDetector {
-    private final LiveState state;
-    private final LiveReports reports;
-
-    SlowReaderDetector(LiveState state, LiveReports reports) {
-        this.state = state;
-        this.reports = reports;
-    }
-
+record SlowReaderDetector(LiveState state, LiveReports reports) {
     /** Starts or restarts a stalled stream's timeout, and records the offsets from which progress is measured. */
     void begin(StreamState stream) {
         stream.stalledSinceNanos = state.nowNanos;

@@ -3,17 +3,7 @@ package dev.banyan.overlay.engine.live.core;
 import org.jspecify.annotations.Nullable;
 
 /** Selects each stream's upstream, the neighbour from which this node receives it. Initially, this is the first one to offer data. */
-final class Upstreams {
-    private final LiveState state;
-    private final Retention retention;
-    private final Subscribers subscribers;
-
-    Upstreams(LiveState state, Retention retention, Subscribers subscribers) {
-        this.state = state;
-        this.retention = retention;
-        this.subscribers = subscribers;
-    }
-
+record Upstreams(LiveState state, Retention retention, Subscribers subscribers) {
     /** Keeps, replaces or drops the stream's upstream. */
     void reconsider(StreamState stream) {
         if (stream.local) {

@@ -15,24 +15,12 @@ import org.slf4j.LoggerFactory;
 /**
  * An open cache entry, stored blob, or segment of an output file. Every read is verified. When a read fails, the
  * content is evicted or, if it is outside the cache, no longer served. Blocking; thread-safe.
+ *
+ * @param verifiedFile the file, of which this object takes ownership
  */
-public final class CachedFile implements SourceContent, AutoCloseable {
+public record CachedFile(Path path, VerifiedFile verifiedFile, Consumer<StoreException> onUnusable)
+        implements SourceContent, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CachedFile.class);
-
-    private final Path path;
-    private final VerifiedFile verifiedFile;
-    private final Consumer<StoreException> onUnusable;
-
-    /** Takes ownership of the file. */
-    CachedFile(Path path, VerifiedFile verifiedFile, Consumer<StoreException> onUnusable) {
-        this.path = path;
-        this.verifiedFile = verifiedFile;
-        this.onUnusable = onUnusable;
-    }
-
-    public VerifiedFile verifiedFile() {
-        return verifiedFile;
-    }
 
     /** Evicts or stops serving the content and returns true, unless the read failed because the file was closed. */
     public boolean evictAfterFailure(StoreException failure) {
@@ -65,11 +53,6 @@ public final class CachedFile implements SourceContent, AutoCloseable {
             evictAfterFailure(e);
             throw e;
         }
-    }
-
-    @Override
-    public Path path() {
-        return path;
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.Optional;
  * cannot change them. A proxy resolves host names itself, so with a proxy only IP addresses and {@code localhost} are
  * checked.
  */
-public final class Routes {
+public record Routes(Resolver resolver, HttpSettings settings) {
     /** Metadata services outside the link-local ranges: AWS and Google Cloud over IPv6, and Alibaba Cloud. */
     private static final List<String> METADATA_ADDRESSES =
             List.of("fd00:ec2:0:0:0:0:0:254", "fd20:ce:0:0:0:0:0:254", "100.100.100.200");
@@ -43,14 +43,6 @@ public final class Routes {
         Optional<HttpUrl> socksProxy() {
             return proxy.filter(url -> url.scheme().equals(SocksSocket.SCHEME));
         }
-    }
-
-    private final Resolver resolver;
-    private final HttpSettings settings;
-
-    public Routes(Resolver resolver, HttpSettings settings) {
-        this.resolver = resolver;
-        this.settings = settings;
     }
 
     Route routeForClientUrl(HttpUrl url) throws OriginException {
