@@ -8,7 +8,6 @@ import dev.banyan.overlay.net.link.frame.Frame;
 import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.overlay.net.link.frame.LinkReason;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The messages of a {@link StreamingActor}. Most name a session or one of its ports, because mail can outlast a session. */
@@ -31,7 +30,7 @@ sealed interface GroupMessage {
     record LinkOffered(TreePorts ports, OfferedLink offer, LinkKind.Tree kind) implements GroupMessage, Releasable {
         @Override
         public void release() {
-            offer.refuse(LinkReason.NO_RESERVATION, "this node is not currently a member of the group", List.of());
+            offer.refuse(LinkReason.NO_RESERVATION, "this node is not currently a member of the group");
         }
     }
 

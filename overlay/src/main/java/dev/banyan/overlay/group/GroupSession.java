@@ -253,10 +253,8 @@ public final class GroupSession<F extends GroupFeatures> implements GroupContext
         switch (offer.hello().kind()) {
             case LinkKind.Tree tree -> actor.tell(new GroupMessage.LinkOffered(ports, offer, tree));
             case LinkKind.Bulk bulk -> runOnLoop(() -> features.transfers().offered(offer, bulk.transferId()));
-            case LinkKind.Mail _ ->
-                offer.refuse(LinkReason.BAD_HANDSHAKE, "a mail link must not name a group", List.of());
-            case LinkKind.Repair _ ->
-                offer.refuse(LinkReason.OTHER, "this version does not support repair links", List.of());
+            case LinkKind.Mail _ -> offer.refuse(LinkReason.BAD_HANDSHAKE, "a mail link must not name a group");
+            case LinkKind.Repair _ -> offer.refuse(LinkReason.OTHER, "this version does not support repair links");
         }
     }
 

@@ -100,7 +100,7 @@ final class TreePorts implements Router.Tree {
         NodeId peer = offered.hello().from();
         OfferedLink older = offeredLinks.put(peer, offered);
         if (older != null) {
-            older.refuse(LinkReason.OTHER, "superseded by a newer link", List.of());
+            older.refuse(LinkReason.OTHER, "superseded by a newer link");
         }
         Optional<TreeMessage> request = decodeRequest(kind.request());
         group.tellCore((core, now) -> core.linkOffered(now, peer, kind.reservation(), request));
@@ -153,7 +153,7 @@ final class TreePorts implements Router.Tree {
     void refuse(NodeId peer, String reason) {
         OfferedLink offer = offeredLinks.remove(peer);
         if (offer != null) {
-            offer.refuse(LinkReason.NO_RESERVATION, reason, List.of());
+            offer.refuse(LinkReason.NO_RESERVATION, reason);
         }
     }
 

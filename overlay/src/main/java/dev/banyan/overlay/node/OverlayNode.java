@@ -297,7 +297,7 @@ public final class OverlayNode implements Overlay {
     private void onLinkOffered(OfferedLink offered) {
         GroupMember group = groups.get(offered.hello().group());
         if (!started) {
-            offered.refuse(LinkReason.BUSY, settings.name() + " is starting; retry later", List.of());
+            offered.refuse(LinkReason.BUSY, settings.name() + " is starting; retry later");
         } else if (RecordVisits.isVisit(offered.hello())) {
             trust.exchange().acceptVisit(offered);
         } else if (offered.hello().kind() instanceof LinkKind.Mail) {
@@ -305,8 +305,7 @@ public final class OverlayNode implements Overlay {
         } else if (group == null) {
             offered.refuse(
                     LinkReason.OTHER_GROUP,
-                    self + " is not in group '" + offered.hello().group() + "'; join it there first",
-                    List.of());
+                    self + " is not in group '" + offered.hello().group() + "'; join it there first");
         } else {
             group.lifecycle().session().offered(offered);
         }

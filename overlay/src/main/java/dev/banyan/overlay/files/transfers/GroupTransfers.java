@@ -212,7 +212,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     }
 
     private static void refuse(OfferedLink offered, String reason) {
-        offered.refuse(LinkReason.UNKNOWN_TRANSFER, reason + "; try again later", List.of());
+        offered.refuse(LinkReason.UNKNOWN_TRANSFER, reason + "; try again later");
     }
 
     private static Optional<TransferId> idOf(String text) {

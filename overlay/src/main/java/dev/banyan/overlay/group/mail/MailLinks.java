@@ -22,7 +22,6 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -112,7 +111,7 @@ final class MailLinks {
         if (linkNumber.isPresent()) {
             offered.accept(releaseScreen.wrap(new MailLinkListener(linkNumber.getAsInt(), Optional.empty())));
         } else {
-            offered.refuse(LinkReason.BUSY, "all mail links are in use; retry later", List.of());
+            offered.refuse(LinkReason.BUSY, "all mail links are in use; retry later");
         }
     }
 
@@ -172,7 +171,7 @@ final class MailLinks {
             try {
                 parsed = DataAddress.parse(address);
             } catch (IllegalArgumentException e) {
-                listener.closed(LinkEnd.of(LinkReason.CONNECT_FAILED, "invalid address", false));
+                listener.closed(new LinkEnd(LinkReason.CONNECT_FAILED, "invalid address", false));
                 return;
             }
             service.dial(

@@ -112,7 +112,7 @@ public final class MailService {
     /** Accepts or refuses a mail link that a peer has dialled. */
     public void offered(OfferedLink offered) {
         if (offered.hello().group().equals(LinkKind.Mail.DIAL_BACK)) {
-            offered.refuse(LinkReason.OTHER, "the test is complete", List.of());
+            offered.refuse(LinkReason.OTHER, "the test is complete");
             links.later(() -> tellSeedCore(
                     now -> seedCore.dialledBack(now, offered.hello().from())));
         } else {

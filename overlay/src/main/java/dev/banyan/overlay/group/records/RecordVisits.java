@@ -77,7 +77,7 @@ public final class RecordVisits {
     public void offered(OfferedLink offered) {
         String peer = CertificateNames.normalized(offered.hello().from().name());
         if (!tryAdmitVisitor(peer)) {
-            offered.refuse(LinkReason.BUSY, "too many nodes are comparing records; retry later", List.of());
+            offered.refuse(LinkReason.BUSY, "too many nodes are comparing records; retry later");
         } else {
             offered.accept(new VisitListener(_ -> releaseVisitor(peer)));
         }

@@ -9,7 +9,6 @@ import dev.banyan.overlay.net.link.frame.LinkReason;
 import dev.banyan.overlay.net.link.handshake.HandshakeCodec;
 import dev.banyan.overlay.net.link.handshake.HandshakeException;
 import dev.banyan.overlay.net.link.handshake.Hello;
-import dev.banyan.overlay.net.link.handshake.Redirect;
 import dev.banyan.overlay.net.link.pacing.Alarm;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
@@ -17,7 +16,6 @@ import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +71,7 @@ final class AcceptStage implements Stage, OfferedLink {
             if (e.reason() == LinkReason.NOT_BANYAN) {
                 fault(e.reason(), String.valueOf(e.getMessage()));
             } else {
-                sendRefusalAndClose(e.reason(), String.valueOf(e.getMessage()), List.of());
+                sendRefusalAndClose(e.reason(), String.valueOf(e.getMessage()));
             }
             return;
         } finally {
@@ -104,7 +102,7 @@ final class AcceptStage implements Stage, OfferedLink {
             runtime.acceptor.offered(this);
         } catch (RuntimeException e) {
             LOG.error("the link acceptor of {} failed to handle {}", self, hello, e);
-            sendRefusalAndClose(LinkReason.INTERNAL_ERROR, "internal error", List.of());
+            sendRefusalAndClose(LinkReason.INTERNAL_ERROR, "internal error");
         }
     }
 
@@ -156,8 +154,8 @@ final class AcceptStage implements Stage, OfferedLink {
     }
 
     @Override
-    public void refuse(LinkReason reason, String text, List<Redirect> redirects) {
-        connection.runOnLoop(() -> sendRefusalAndClose(reason, text, redirects), () -> {});
+    public void refuse(LinkReason reason, String text) {
+        connection.runOnLoop(() -> sendRefusalAndClose(reason, text), () -> {});
     }
 
     /**
@@ -196,13 +194,13 @@ final class AcceptStage implements Stage, OfferedLink {
     }
 
     private LinkEnd expiredHandshakeEnd() {
-        return LinkEnd.of(
+        return new LinkEnd(
                 LinkReason.HANDSHAKE_TIMEOUT,
                 "the handshake with " + hello().from() + " ended before the link was accepted",
                 false);
     }
 
-    private void sendRefusalAndClose(LinkReason reason, String text, List<Redirect> redirects) {
+    private void sendRefusalAndClose(LinkReason reason, String text) {
         if (finished) {
             return;
         }
@@ -213,7 +211,7 @@ final class AcceptStage implements Stage, OfferedLink {
         } else {
             runtime.reportFault(peer, reason, text);
         }
-        HandshakeCodec.Refused refused = new HandshakeCodec.Refused(reason, text, self, WireVersions.OWN, redirects);
+        HandshakeCodec.Refused refused = new HandshakeCodec.Refused(reason, text, self, WireVersions.OWN);
         ByteBuf frame =
                 FrameEncoder.encode(connection.channel().alloc(), FrameTypes.REFUSED, HandshakeCodec.encode(refused));
         if (reason == LinkReason.BUSY) {
@@ -261,8 +259,7 @@ final class AcceptStage implements Stage, OfferedLink {
             sendRefusalAndClose(
                     LinkReason.TOO_MANY_HANDSHAKES,
                     self + " has reached its limit of " + runtime.settings.maxPendingHandshakes()
-                            + " pending handshakes",
-                    List.of());
+                            + " pending handshakes");
             connection.closeSocket();
         }
     }
@@ -272,8 +269,7 @@ final class AcceptStage implements Stage, OfferedLink {
             sendRefusalAndClose(
                     LinkReason.HANDSHAKE_TIMEOUT,
                     (hello == null ? "no handshake" : "the link was neither accepted nor rejected") + " within "
-                            + Durations.format(runtime.settings.handshakeTimeout()),
-                    List.of());
+                            + Durations.format(runtime.settings.handshakeTimeout()));
         }
     }
 
@@ -300,7 +296,7 @@ final class AcceptStage implements Stage, OfferedLink {
 
     @Override
     public void stop() {
-        sendRefusalAndClose(LinkReason.STOPPING, self + " is stopping", List.of());
+        sendRefusalAndClose(LinkReason.STOPPING, self + " is stopping");
     }
 
     private void markFinished() {

@@ -99,10 +99,7 @@ final class DialStage implements Stage {
         }
         connection.closeGracefully(null);
         finishAndNotifyListener(new LinkEnd(
-                refused.reason(),
-                responder + " refused the link: " + refused.reason() + ": " + text,
-                restarted,
-                refused.redirects()));
+                refused.reason(), responder + " refused the link: " + refused.reason() + ": " + text, restarted));
     }
 
     @Override
@@ -123,7 +120,7 @@ final class DialStage implements Stage {
             runtime.reportFault(peerDescription(), reason, detail);
             connection.closeGracefully(null);
         }
-        finishAndNotifyListener(LinkEnd.of(
+        finishAndNotifyListener(new LinkEnd(
                 reason, "handshake with " + peerDescription() + ": " + detail, reason == LinkReason.REVOKED));
     }
 
@@ -159,7 +156,7 @@ final class DialStage implements Stage {
             return;
         }
         runtime.countQuietEnd(LinkReason.CONNECTION_LOST);
-        finishAndNotifyListener(LinkEnd.of(
+        finishAndNotifyListener(new LinkEnd(
                 LinkReason.CONNECTION_LOST,
                 "handshake with " + peerDescription() + ": " + loss.detail()
                         + " (check that both nodes use TLS, or neither)",
@@ -170,7 +167,7 @@ final class DialStage implements Stage {
     public void aborted() {
         if (!finished) {
             runtime.countQuietEnd(LinkReason.ABORTED);
-            finishAndNotifyListener(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
+            finishAndNotifyListener(new LinkEnd(LinkReason.ABORTED, "aborted by this node", false));
         }
     }
 
@@ -179,7 +176,7 @@ final class DialStage implements Stage {
         if (!finished) {
             runtime.countQuietEnd(LinkReason.CLOSED_HERE);
             connection.closeGracefully(null);
-            finishAndNotifyListener(LinkEnd.of(LinkReason.CLOSED_HERE, "this node is stopping", false));
+            finishAndNotifyListener(new LinkEnd(LinkReason.CLOSED_HERE, "this node is stopping", false));
         }
     }
 

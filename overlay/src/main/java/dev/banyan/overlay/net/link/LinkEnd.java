@@ -1,8 +1,6 @@
 package dev.banyan.overlay.net.link;
 
 import dev.banyan.overlay.net.link.frame.LinkReason;
-import dev.banyan.overlay.net.link.handshake.Redirect;
-import java.util.List;
 
 /**
  * The reason why a link ended or never opened.
@@ -11,12 +9,8 @@ import java.util.List;
  * @param processGone whether the peer's process is known to be dead: its address refuses connections, its host closed
  *     an open link without a BYE frame, or a restarted instance of the same node responded. Also true if the peer's
  *     certificate has been revoked.
- * @param redirects other nodes to try, nearest first; empty unless the link was refused
  */
-public record LinkEnd(LinkReason reason, String cause, boolean processGone, List<Redirect> redirects) {
-    public LinkEnd {
-        redirects = List.copyOf(redirects);
-    }
+public record LinkEnd(LinkReason reason, String cause, boolean processGone) {
 
     /** Whether the peer is dead, unreachable or silent. After a deliberate close or refusal, this equals {@link #processGone}. */
     public boolean peerLost() {
@@ -50,10 +44,5 @@ public record LinkEnd(LinkReason reason, String cause, boolean processGone, List
     /** Whether this node closed the link because the peer violated the protocol. */
     public boolean peerAtFault() {
         return reason.isPeerAtFault();
-    }
-
-    /** Creates an instance without redirects. */
-    public static LinkEnd of(LinkReason reason, String cause, boolean processGone) {
-        return new LinkEnd(reason, cause, processGone, List.of());
     }
 }

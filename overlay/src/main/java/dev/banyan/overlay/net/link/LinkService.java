@@ -335,7 +335,7 @@ public final class LinkService implements AutoCloseable {
             return;
         }
         byte[] refused = HandshakeCodec.encode(
-                new HandshakeCodec.Refused(reason, text, runtime.identity.node(), WireVersions.OWN, List.of()));
+                new HandshakeCodec.Refused(reason, text, runtime.identity.node(), WireVersions.OWN));
         channel.eventLoop()
                 .execute(() -> channel.writeAndFlush(FrameEncoder.encode(channel.alloc(), FrameTypes.REFUSED, refused))
                         .addListener(ChannelFutureListener.CLOSE));
@@ -524,7 +524,7 @@ public final class LinkService implements AutoCloseable {
 
     private void reportFailedDial(LinkListener listener, LinkReason reason, String detail, boolean processGone) {
         runtime.countQuietEnd(reason);
-        listener.closed(LinkEnd.of(reason, detail, processGone));
+        listener.closed(new LinkEnd(reason, detail, processGone));
     }
 
     /**

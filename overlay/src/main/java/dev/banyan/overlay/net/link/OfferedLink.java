@@ -1,10 +1,7 @@
 package dev.banyan.overlay.net.link;
 
 import dev.banyan.overlay.net.link.frame.LinkReason;
-import dev.banyan.overlay.net.link.handshake.HandshakeCodec;
 import dev.banyan.overlay.net.link.handshake.Hello;
-import dev.banyan.overlay.net.link.handshake.Redirect;
-import java.util.List;
 
 /** An incoming link that waits to be accepted or refused. Only the first decision takes effect. Thread-safe. */
 public interface OfferedLink {
@@ -21,11 +18,6 @@ public interface OfferedLink {
      * Refuses the link, and increments this node's counter for {@code reason}.
      *
      * @param text a human-readable explanation; truncated to 500 characters
-     * @param redirects the nodes that the peer should try instead, nearest first; only the first {@value
-     *     #MAX_REDIRECTS} are sent
      */
-    void refuse(LinkReason reason, String text, List<Redirect> redirects);
-
-    /** The maximum number of redirects in a refusal. */
-    int MAX_REDIRECTS = HandshakeCodec.MAX_REDIRECTS;
+    void refuse(LinkReason reason, String text);
 }

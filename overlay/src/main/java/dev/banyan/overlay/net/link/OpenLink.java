@@ -171,7 +171,7 @@ final class OpenLink implements Link, Stage {
                 return;
             }
             runtime.reportFault(negotiated.peer().toString(), e.reason(), detail);
-            end(LinkEnd.of(e.reason(), "link with " + negotiated.peer() + " closed: " + detail, true));
+            end(new LinkEnd(e.reason(), "link with " + negotiated.peer() + " closed: " + detail, true));
             outbound.discard();
             connection.closeWithFrame(FrameEncoder.bye(connection.channel().alloc(), e.reason(), detail));
         }
@@ -411,7 +411,7 @@ final class OpenLink implements Link, Stage {
         connection.runOnLoop(
                 () -> closeNormally(
                         LinkReason.CLOSED_HERE,
-                        LinkEnd.of(LinkReason.CLOSED_HERE, "closed by this node: " + reason, false),
+                        new LinkEnd(LinkReason.CLOSED_HERE, "closed by this node: " + reason, false),
                         reason),
                 () -> {});
     }
@@ -561,7 +561,7 @@ final class OpenLink implements Link, Stage {
         if (frame.type() == FrameTypes.BYE) {
             String cause = negotiated.peer() + " closed the link: " + FrameEncoder.decodeBye(payload);
             runtime.countQuietEnd(LinkReason.CLOSED_BY_PEER);
-            end(LinkEnd.of(LinkReason.CLOSED_BY_PEER, cause, false));
+            end(new LinkEnd(LinkReason.CLOSED_BY_PEER, cause, false));
             outbound.discard();
             connection.closeSocket();
         } else if (payload.readableBytes() != FrameRules.PING_BYTES) {
@@ -655,7 +655,7 @@ final class OpenLink implements Link, Stage {
         if (!ended) {
             runtime.reportFault(negotiated.peer().toString(), reason, detail);
             endWithBye(
-                    LinkEnd.of(reason, "link with " + negotiated.peer() + " closed: " + reason + ": " + detail, false),
+                    new LinkEnd(reason, "link with " + negotiated.peer() + " closed: " + reason + ": " + detail, false),
                     reason,
                     detail);
         }
@@ -696,7 +696,7 @@ final class OpenLink implements Link, Stage {
         outbound.discard();
         if (!ended) {
             runtime.countQuietEnd(LinkReason.CONNECTION_LOST);
-            end(LinkEnd.of(
+            end(new LinkEnd(
                     LinkReason.CONNECTION_LOST,
                     "link with " + negotiated.peer() + " lost: " + loss.detail()
                             + (loss.midFrame() ? " (in the middle of a frame)" : ""),
@@ -709,7 +709,7 @@ final class OpenLink implements Link, Stage {
         outbound.discard();
         if (!ended) {
             runtime.countQuietEnd(LinkReason.ABORTED);
-            end(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
+            end(new LinkEnd(LinkReason.ABORTED, "aborted by this node", false));
         }
     }
 
@@ -717,7 +717,7 @@ final class OpenLink implements Link, Stage {
     public void stop() {
         closeNormally(
                 LinkReason.CLOSED_HERE,
-                LinkEnd.of(LinkReason.CLOSED_HERE, "this node is stopping", false),
+                new LinkEnd(LinkReason.CLOSED_HERE, "this node is stopping", false),
                 "the node is stopping");
     }
 

@@ -9,7 +9,7 @@
  * <dl>
  *   <dt>Link <dd>A TCP connection between two nodes that has completed its handshake. It carries frames.
  *   <dt>Dialler, acceptor <dd>The dialler opens the connection and sends a HELLO. The acceptor responds with a WELCOME,
- *       or with a REFUSED that may list redirects: other nodes to try. A graceful close ends with a BYE.
+ *       or with a REFUSED. A graceful close ends with a BYE.
  *   <dt>Tree link <dd>The link between a parent and a child in a group's tree. It carries live streams.
  *   <dt>Bulk link <dd>A link that carries the chunks of one file transfer. Only bulk links are rate-limited.
  *   <dt>Mail link <dd>A link that carries control messages between any two nodes.

@@ -15,7 +15,6 @@ import dev.banyan.overlay.net.link.frame.FrameTypes;
 import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.overlay.net.link.frame.LinkReason;
 import dev.banyan.overlay.net.link.handshake.Hello;
-import dev.banyan.overlay.net.link.handshake.Redirect;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
@@ -275,15 +274,11 @@ class LinkServiceTest {
                         EmulatedNetwork.NONE,
                         "test",
                         offered -> ForkJoinPool.commonPool()
-                                .execute(() -> offered.refuse(
-                                        LinkReason.NO_SLOT,
-                                        "all 4 slots are taken",
-                                        List.of(new Redirect(TestLinks.id("c"), "c:9")))))) {
+                                .execute(() -> offered.refuse(LinkReason.NO_SLOT, "all 4 slots are taken")))) {
             LinkEnd refused = a.dial(b, TREE).end();
             assertThat(refused.reason()).isEqualTo(LinkReason.NO_SLOT);
             assertThat(refused.cause()).contains("b#1", "all 4 slots");
             assertThat(refused.processGone()).isFalse();
-            assertThat(refused.redirects()).containsExactly(new Redirect(TestLinks.id("c"), "c:9"));
             assertThat(b.service.counters().ended(LinkReason.NO_SLOT)).isEqualTo(1);
             assertThat(a.service.counters().ended(LinkReason.NO_SLOT)).isEqualTo(1);
         }

@@ -71,7 +71,7 @@ public final class TestLinks {
                     if (accepts) {
                         offered.accept(new Recorder());
                     } else {
-                        offered.refuse(LinkReason.OTHER, "refused", List.of());
+                        offered.refuse(LinkReason.OTHER, "refused");
                     }
                 },
                 EmulatedNetwork.NONE,

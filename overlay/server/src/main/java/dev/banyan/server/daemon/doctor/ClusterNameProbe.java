@@ -16,7 +16,6 @@ import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +39,7 @@ final class ClusterNameProbe implements AutoCloseable {
                 settings.link(),
                 new Identity(settings.cluster(), new NodeId(settings.name(), 0, "127.0.0.1:1")),
                 NodeTls.of(banyanSection.section("security"), settings.name()),
-                offered -> offered.refuse(LinkReason.STOPPING, "this is 'banyan doctor', not a node", List.of()),
+                offered -> offered.refuse(LinkReason.STOPPING, "this is 'banyan doctor', not a node"),
                 EmulatedNetwork.NONE,
                 System::nanoTime));
     }
@@ -59,7 +58,7 @@ final class ClusterNameProbe implements AutoCloseable {
                 settings.mainGroup(),
                 new LinkKind.Repair(),
                 new ClosingListener(end));
-        LinkEnd timedOut = LinkEnd.of(LinkReason.SILENT, "", false);
+        LinkEnd timedOut = new LinkEnd(LinkReason.SILENT, "", false);
         LinkEnd linkEnd = end.completeOnTimeout(timedOut, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         return linkEnd.reason() == LinkReason.OTHER_CLUSTER ? Optional.of(linkEnd.cause()) : Optional.empty();

@@ -7,7 +7,7 @@ public final class FrameRules {
     /** Longest enrolment request in bytes. */
     public static final int ENROLMENT_LIMIT = 16_384;
 
-    /** Longest REFUSED payload in bytes. The limit must leave room for the longest list of redirects. */
+    /** Longest REFUSED payload in bytes. */
     public static final int REFUSED_LIMIT = 16_384;
     /** Length of PING and PONG payloads in bytes. */
     public static final int PING_BYTES = 8;

@@ -9,7 +9,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,9 +24,6 @@ public final class HandshakeCodec {
     /** Maximum length of an address, and of the name of a cluster, group or node. */
     static final int MAX_NAME_CHARS = 200;
 
-    /** Maximum number of redirects in a refusal. */
-    public static final int MAX_REDIRECTS = 16;
-
     private static final byte[] MAGIC = "BNYN".getBytes(StandardCharsets.US_ASCII);
 
     private HandshakeCodec() {}
@@ -36,8 +32,7 @@ public final class HandshakeCodec {
     public record Welcome(int version, NodeId from) {}
 
     /** The acceptor's refusal, with the protocol versions that it supports. */
-    public record Refused(
-            LinkReason reason, String text, NodeId from, WireVersions versions, List<Redirect> redirects) {}
+    public record Refused(LinkReason reason, String text, NodeId from, WireVersions versions) {}
 
     public static byte[] encode(Hello hello) {
         Map<String, Object> map = new LinkedHashMap<>();
@@ -83,14 +78,8 @@ public final class HandshakeCodec {
         map.put("max", refused.versions().newest());
         map.put("text", Texts.truncate(refused.text()));
         map.put("from", node(refused.from()));
-        List<Object> redirects = new ArrayList<>();
-        refused.redirects().stream().limit(MAX_REDIRECTS).forEach(redirect -> {
-            Map<String, Object> entry = new LinkedHashMap<>();
-            entry.put("node", node(redirect.node()));
-            entry.put("data", redirect.dataAddress());
-            redirects.add(entry);
-        });
-        map.put("redirects", redirects);
+        // A field of protocol version 5 that no release fills or uses.
+        map.put("redirects", List.of());
         return CborMaps.encode(map);
     }
 
@@ -121,18 +110,9 @@ public final class HandshakeCodec {
 
     public static Refused decodeRefused(ByteBuf payload) throws HandshakeException {
         Map<?, ?> map = decodeMap(ByteBufUtil.getBytes(payload));
-        List<Redirect> redirects = new ArrayList<>();
-        List<?> array = map.get("redirects") instanceof List<?> list ? list : List.of();
-        if (array.size() > MAX_REDIRECTS) {
-            throw badHandshake(array.size() + " redirects; at most " + MAX_REDIRECTS + " are allowed");
-        }
-        for (Object element : array) {
-            Map<?, ?> entry = mapOrEmpty(element);
-            redirects.add(new Redirect(node(entry, "node"), text(entry, "data", MAX_NAME_CHARS)));
-        }
         String text = Texts.printable(map.get("text") instanceof String given ? given : "");
         WireVersions versions = map.containsKey("min") ? versions(map) : WireVersions.UNANNOUNCED;
-        return new Refused(LinkReason.ofCode(readInt(map, "reason")), text, node(map, "from"), versions, redirects);
+        return new Refused(LinkReason.ofCode(readInt(map, "reason")), text, node(map, "from"), versions);
     }
 
     private static WireVersions versions(Map<?, ?> map) throws HandshakeException {

@@ -4,7 +4,6 @@ import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.overlay.net.link.frame.LinkReason;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
-import java.util.List;
 
 /**
  * Computes the sizes of handshake payloads, so that the simulator counts the same bytes as the codec writes. The size
@@ -27,10 +26,8 @@ public final class HandshakeSizes {
         return HandshakeCodec.encode(new HandshakeCodec.Welcome(WireVersions.OWN.newest(), from)).length;
     }
 
-    /** Returns the payload size in bytes of a REFUSED frame without redirects. */
+    /** Returns the payload size in bytes of a REFUSED frame. */
     public static int refusal(NodeId from, String text) {
-        return HandshakeCodec.encode(
-                        new HandshakeCodec.Refused(LinkReason.OTHER, text, from, WireVersions.OWN, List.of()))
-                .length;
+        return HandshakeCodec.encode(new HandshakeCodec.Refused(LinkReason.OTHER, text, from, WireVersions.OWN)).length;
     }
 }

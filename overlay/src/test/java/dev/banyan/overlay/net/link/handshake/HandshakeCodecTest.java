@@ -12,7 +12,6 @@ import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -39,12 +38,8 @@ class HandshakeCodecTest {
         HandshakeCodec.Welcome welcome = new HandshakeCodec.Welcome(2, A);
         assertThat(HandshakeCodec.decodeWelcome(Unpooled.wrappedBuffer(HandshakeCodec.encode(welcome))))
                 .isEqualTo(welcome);
-        HandshakeCodec.Refused refused = new HandshakeCodec.Refused(
-                LinkReason.NO_SLOT,
-                "full",
-                A,
-                new WireVersions(2, 9),
-                Collections.nCopies(16, new Redirect(B, "10.0.0.2:4000")));
+        HandshakeCodec.Refused refused =
+                new HandshakeCodec.Refused(LinkReason.NO_SLOT, "full", A, new WireVersions(2, 9));
         byte[] bytes = HandshakeCodec.encode(refused);
         assertThat(bytes.length).isLessThan(FrameRules.REFUSED_LIMIT);
         assertThat(HandshakeCodec.decodeRefused(Unpooled.wrappedBuffer(bytes))).isEqualTo(refused);
@@ -78,8 +73,8 @@ class HandshakeCodecTest {
 
     @Test
     void removesControlCharactersThatWouldForgeLogLines() throws HandshakeException {
-        HandshakeCodec.Refused refused = new HandshakeCodec.Refused(
-                LinkReason.OTHER, "x\n2026 ERROR forged\u001b[2J", A, WireVersions.OWN, List.of());
+        HandshakeCodec.Refused refused =
+                new HandshakeCodec.Refused(LinkReason.OTHER, "x\n2026 ERROR forged\u001b[2J", A, WireVersions.OWN);
         assertThat(HandshakeCodec.decodeRefused(Unpooled.wrappedBuffer(HandshakeCodec.encode(refused)))
                         .text())
                 .isEqualTo("x?2026 ERROR forged?[2J");
