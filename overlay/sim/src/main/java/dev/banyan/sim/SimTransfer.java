@@ -398,7 +398,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 case TransferEffect.CheckPath check -> checkPath(check);
                 case TransferEffect.Measured measured ->
                     callCoordinator((coordinator, now) ->
-                            coordinator.ratesMeasured(now, core.header().id(), measured.rate()));
+                            coordinator.ratesMeasured(now, core.header().id(), measured.rate(), false));
                 case TransferEffect.SlotWanted wanted ->
                     callCoordinator((coordinator, now) ->
                             coordinator.slotWanted(now, core.header().id(), wanted.request()));

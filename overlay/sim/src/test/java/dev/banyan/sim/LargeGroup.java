@@ -190,8 +190,14 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
         pass("tick while a file begins", 500);
         Member child = member(0);
         int link = links.get(child.id());
-        TransferMessage announced =
-                new TransferMessage.Announce(file(child.id(), 1), true, true, TransferLimit.NONE, Optional.empty());
+        TransferMessage announced = new TransferMessage.Announce(
+                file(child.id(), 1),
+                true,
+                true,
+                TransferLimit.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
         timed("announced", () -> core.received(now, link, announced));
         pass("tick while another's file begins", 500);
     }

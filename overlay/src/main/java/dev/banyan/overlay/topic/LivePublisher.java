@@ -189,7 +189,7 @@ final class LivePublisher<T> {
         synchronized (lock) {
             if (closeResult == null) {
                 closeResult = stopReason.isPresent()
-                        ? CompletableFuture.failedFuture(stoppedError())
+                        ? CompletableFuture.failedFuture(stoppedError(stopReason.get()))
                         : flushAndClose("it is closed");
             }
             return closeResult;
@@ -311,7 +311,7 @@ final class LivePublisher<T> {
     void checkOpen() {
         synchronized (lock) {
             if (stopReason.isPresent()) {
-                throw stoppedError();
+                throw stoppedError(stopReason.get());
             }
         }
     }
@@ -557,10 +557,6 @@ final class LivePublisher<T> {
     private void wakeRoomWaiters() {
         roomWaiters.forEach(Runnable::run);
         roomWaiters.clear();
-    }
-
-    private OverlayException stoppedError() {
-        return stoppedError(stopReason.orElse("it is closed"));
     }
 
     private OverlayException stoppedError(String why) {

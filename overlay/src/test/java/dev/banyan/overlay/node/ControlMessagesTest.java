@@ -149,8 +149,13 @@ class ControlMessagesTest {
                 new TreeMail(
                         PEER,
                         SELF,
-                        new AttachMessage.RootProbe(
-                                new Member(PEER, new Rank(1, 2, PEER), 3, "127.0.0.1:4002", Optional.of(Site.NONE)))),
+                        new AttachMessage.RootProbe(new Member(
+                                PEER,
+                                new Rank(1, 2, PEER),
+                                3,
+                                "127.0.0.1:4002",
+                                Optional.of(Site.NONE),
+                                Optional.empty()))),
                 new Membership.Hailed(asker.narrow(), "10.0.0.8:7350", size, greeting),
                 new Membership.HailAnswered("10.0.0.8:7350", size, greeting, Optional.of(1_700_000_000_000L)),
                 new Membership.GroupsAsked(asker.narrow()),

@@ -340,7 +340,7 @@ final class ParentSearch {
         deadlineNanos = context.now()
                 + context.extendedNanos(AttachSettings.RESERVATION_TIME)
                 + context.settings.requestTimeout().toNanos();
-        context.addEffect(new Effect.OpenLink(from, accepted.dataAddress(), accepted.reservation()));
+        context.addEffect(new Effect.OpenLink(from, accepted.dataAddress(), accepted.reservation(), Optional.empty()));
         return Optional.empty();
     }
 

@@ -30,12 +30,7 @@ public sealed interface Effect {
      *     present
      * @param request a slot request to send in the link handshake, which saves a round trip
      */
-    record OpenLink(NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request) implements Effect {
-        /** Dials a peer that has already granted a slot. */
-        public OpenLink(NodeId to, String dataAddress, long reservation) {
-            this(to, dataAddress, reservation, Optional.empty());
-        }
-    }
+    record OpenLink(NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request) implements Effect {}
 
     /** Accepts the link that an {@link Input.LinkOffered} announced. The link is open from now on. */
     record AcceptLink(NodeId peer) implements Effect {}

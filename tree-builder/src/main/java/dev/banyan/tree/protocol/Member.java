@@ -20,11 +20,6 @@ public record Member(
         this(id, rank, slots, dataAddress, NO_SITE, DIRECT);
     }
 
-    /** Creates a member without connectivity information, as Banyan 0.2.0 and earlier send it. */
-    public Member(NodeId id, Rank rank, int slots, String dataAddress, Optional<Site> site) {
-        this(id, rank, slots, dataAddress, site, Optional.empty());
-    }
-
     public Member {
         if (slots < 0) {
             throw new IllegalArgumentException("slots of " + id + " must not be negative: " + slots);

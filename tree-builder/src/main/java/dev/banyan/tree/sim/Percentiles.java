@@ -23,11 +23,6 @@ public final class Percentiles {
         return new Percentiles(sorted);
     }
 
-    /** Returns the percentiles of a copy of the values. They are exact for magnitudes below 2^53. */
-    public static Percentiles of(long... values) {
-        return of(Arrays.stream(values).asDoubleStream().toArray());
-    }
-
     /**
      * Returns a percentile by the nearest-rank method.
      *

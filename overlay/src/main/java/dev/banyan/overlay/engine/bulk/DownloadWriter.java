@@ -72,10 +72,6 @@ public final class DownloadWriter {
         return header.kind().cacheKey().orElseThrow();
     }
 
-    public TransferHeader header() {
-        return header;
-    }
-
     /**
      * Verifies the prefix that an earlier download has left on disk, and commits the content if that prefix is all of
      * it. Must be called before {@link #append}.

@@ -1,12 +1,12 @@
 package dev.banyan.overlay.engine.state;
 
-import dev.banyan.overlay.base.threads.ThreadPools;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.base.threads.Lazy;
 import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.ThreadPools;
 import dev.banyan.overlay.engine.state.core.Entry;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.engine.state.core.Value;
@@ -113,7 +113,11 @@ public final class QueryService {
 
     /** Runs the blocking responders of applications, for all nodes of this JVM. */
     private static final class ResponderThreads {
-        static final ThreadPoolExecutor POOL = LibraryThreads.endThreadsWithLastNode(ThreadPools.queueing(RESPONDER_THREADS, IDLE_TIMEOUT, new LinkedBlockingQueue<>(QUEUED_QUERIES_MAX), LibraryThreads.factory("banyan-answers", true)));
+        static final ThreadPoolExecutor POOL = LibraryThreads.endThreadsWithLastNode(ThreadPools.queueing(
+                RESPONDER_THREADS,
+                IDLE_TIMEOUT,
+                new LinkedBlockingQueue<>(QUEUED_QUERIES_MAX),
+                LibraryThreads.factory("banyan-answers", true)));
     }
 
     private record OpenQuery(
@@ -140,11 +144,6 @@ public final class QueryService {
     private final Set<String> unsignedTopics = ConcurrentHashMap.newKeySet();
     private final QuerySignatures signatures;
     private final PermittedAskers permitted;
-
-    /** Creates the service for a node without certificates. */
-    public QueryService(int contentBytesMax, Group group) {
-        this(contentBytesMax, group, QuerySignatures.none());
-    }
 
     /** @param contentBytesMax the maximum size of the content of a query or response */
     public QueryService(int contentBytesMax, Group group, QuerySignatures signatures) {

@@ -61,14 +61,9 @@ public final class LocalMachine {
     }
 
     /**
-     * The local address on the route to the first routable peer. Falls back to the default route's address, then to any
-     * interface's, then to loopback.
+     * The local address on the route to the first routable peer, or to its proxy. Falls back to the default route's address,
+     * then to any interface's, then to loopback.
      */
-    public static String addressToward(List<String> peers) {
-        return addressToward(peers, ProxySettings.DIRECT);
-    }
-
-    /** As {@link #addressToward(List)}, but uses the route to the proxy for peers that are reached through one. */
     public static String addressToward(List<String> peers, ProxySettings proxySettings) {
         return routedAddress(peers, proxySettings)
                 .or(() -> anyInterfaceAddress().map(NetUtil::toAddressString))

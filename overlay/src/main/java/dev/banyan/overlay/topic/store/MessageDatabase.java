@@ -115,10 +115,6 @@ final class MessageDatabase implements AutoCloseable {
         return StreamRow.find(sql, key).map(row -> row.summary().synced()).orElse(NumberRanges.NONE);
     }
 
-    void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
-        write(updates, List.of(), nowMillis);
-    }
-
     void write(List<StoreUpdate> updates, List<UnwrittenUpdates.Arrival> delayed, long nowMillis) throws SQLException {
         writer.write(updates, delayed, nowMillis);
     }
@@ -256,7 +252,7 @@ final class MessageDatabase implements AutoCloseable {
         List<Long> numbers = new ArrayList<>();
         for (StreamKey stream : truncateToBatch(request.streams())) {
             StreamRow row = StreamRow.find(sql, stream).orElse(null);
-            numbers.add(row == null ? 0 : log.lastAt(row.id(), request.stamp()));
+            numbers.add(row == null ? 0 : log.lastAt(row.id(), request.stamp(), Long.MAX_VALUE));
         }
         return new StoreMessage.Found(numbers);
     }

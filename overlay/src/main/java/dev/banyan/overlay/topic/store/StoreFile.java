@@ -265,7 +265,7 @@ final class StoreFile {
                     break;
                 }
                 into.database().restoreMarks(salvage.takeMarks());
-                into.database().write(batch, host.millis());
+                into.database().write(batch, List.of(), host.millis());
                 messages += StoreUpdate.chunksOf(batch)
                         .mapToLong(chunk -> chunk.last() - chunk.first() + 1)
                         .sum();

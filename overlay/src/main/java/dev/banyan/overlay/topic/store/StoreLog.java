@@ -53,12 +53,8 @@ record StoreLog(Sqlite sql) {
                 "SELECT stamp FROM marks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1", stream, number);
     }
 
-    /** Returns the number of the last message with at most this stamp; 0 if there is none. */
-    long lastAt(long stream, long stamp) throws SQLException {
-        return lastAt(stream, stamp, Long.MAX_VALUE);
-    }
-
-    private long lastAt(long stream, long stamp, long upTo) throws SQLException {
+    /** Returns the number of the last message up to {@code upTo} with at most this stamp; 0 if there is none. */
+    long lastAt(long stream, long stamp, long upTo) throws SQLException {
         return sql.queryLong(
                 "SELECT last FROM marks WHERE stream = ? AND last <= ? AND +stamp <= ? ORDER BY last DESC LIMIT 1",
                 stream,

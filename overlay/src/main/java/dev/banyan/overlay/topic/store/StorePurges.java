@@ -92,7 +92,7 @@ final class StorePurges {
                         .toList();
         for (String topic : topics) {
             for (long streamId : sql.query("SELECT id FROM streams WHERE topic = ?", row -> row.getLong(1), topic)) {
-                markPurgedUpTo(streamId, log.lastAt(streamId, purge.stamp()));
+                markPurgedUpTo(streamId, log.lastAt(streamId, purge.stamp(), Long.MAX_VALUE));
             }
         }
     }

@@ -179,8 +179,9 @@ class PermittedAskersTest {
 
     @Test
     void aListMustBeValidAndNeedsCertificates() {
-        Questions<String, String> plain =
-                new QueryService(100, null).questions(TOPIC, TopicCodec.text(), TopicCodec.text());
+        Questions<String, String> plain = new QueryService(
+                        100, null, new QuerySignatures(MessageSignatures.none(), "", ""))
+                .questions(TOPIC, TopicCodec.text(), TopicCodec.text());
 
         assertThatThrownBy(() -> plain.answer(List.of(OPS), query -> query))
                 .isInstanceOf(OverlayException.class)

@@ -6,6 +6,7 @@ import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.net.security.MessageSignatures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,33 +23,36 @@ class QueryServiceTest {
             .toList();
 
     private final List<StateMessage.Asked> sent = new ArrayList<>();
-    private final QueryService service = new QueryService(100, new QueryService.Group() {
-        @Override
-        public void ask(StateMessage.Asked question, Collection<String> members) {
-            sent.add(question);
-        }
+    private final QueryService service = new QueryService(
+            100,
+            new QueryService.Group() {
+                @Override
+                public void ask(StateMessage.Asked question, Collection<String> members) {
+                    sent.add(question);
+                }
 
-        @Override
-        public void sendResponse(long id, Optional<Value> answer) {}
+                @Override
+                public void sendResponse(long id, Optional<Value> answer) {}
 
-        @Override
-        public void sendFailure(long id, String reason) {}
+                @Override
+                public void sendFailure(long id, String reason) {}
 
-        @Override
-        public Collection<String> members() {
-            return MEMBERS;
-        }
+                @Override
+                public Collection<String> members() {
+                    return MEMBERS;
+                }
 
-        @Override
-        public List<String> resolveNames(List<String> namesAndLabels) {
-            return namesAndLabels;
-        }
+                @Override
+                public List<String> resolveNames(List<String> namesAndLabels) {
+                    return namesAndLabels;
+                }
 
-        @Override
-        public Executor callbackExecutor() {
-            return Runnable::run;
-        }
-    });
+                @Override
+                public Executor callbackExecutor() {
+                    return Runnable::run;
+                }
+            },
+            new QuerySignatures(MessageSignatures.none(), "", ""));
 
     @Test
     void aLongListOfRecipientsIsSplitAndTheResponsesAreMerged() {

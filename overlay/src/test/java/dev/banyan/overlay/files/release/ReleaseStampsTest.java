@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.engine.state.QuerySignatures;
 import dev.banyan.overlay.files.release.receive.StoredClock;
+import dev.banyan.overlay.net.security.MessageSignatures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -18,7 +20,9 @@ class ReleaseStampsTest {
 
     private static ReleaseStamps start(Optional<Path> state) {
         return new ReleaseStamps(
-                new QueryService(1000, null), name -> 0, new StoredClock(state, Runnable::run, InstantSource.system()));
+                new QueryService(1000, null, new QuerySignatures(MessageSignatures.none(), "", "")),
+                name -> 0,
+                new StoredClock(state, Runnable::run, InstantSource.system()));
     }
 
     @Test

@@ -12,8 +12,10 @@ import dev.banyan.overlay.engine.bulk.BulkSettings;
 import dev.banyan.overlay.engine.bulk.disk.DiskPool;
 import dev.banyan.overlay.engine.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.engine.state.QuerySignatures;
 import dev.banyan.overlay.files.release.ReleaseStamps;
 import dev.banyan.overlay.files.release.receive.StoredClock;
+import dev.banyan.overlay.net.security.MessageSignatures;
 import dev.banyan.tree.config.Section;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
@@ -39,7 +41,7 @@ class FileSenderTest {
                 null, disk, BulkSettings.from(bulk), null, null, System::nanoTime, DiskBudget.withoutLimits()));
         List<GroupTransfers.Sending> submitted = new ArrayList<>();
         ReleaseStamps stamps = new ReleaseStamps(
-                new QueryService(1000, null),
+                new QueryService(1000, null, new QuerySignatures(MessageSignatures.none(), "", "")),
                 name -> 0,
                 new StoredClock(Optional.empty(), Runnable::run, InstantSource.system()));
         stamps.setOffersKnown(true);

@@ -161,7 +161,7 @@ class StoreExpiryTest {
         Path file = directory.resolve("earlier.db");
         try (MessageDatabase earlier =
                 new MessageDatabase(new Sqlite(file), settings(), new StoreClock(() -> 0, () -> 0))) {
-            earlier.write(List.of(StoreUpdate.ofChunk(key("config.x", 1), chunk(1, 5))), 1);
+            earlier.write(List.of(StoreUpdate.ofChunk(key("config.x", 1), chunk(1, 5))), List.of(), 1);
         }
         Sqlite sql = new Sqlite(file);
         try (MessageDatabase later = rig.open(sql)) {
@@ -175,7 +175,7 @@ class StoreExpiryTest {
     void withoutAConfiguredLimitNeitherAgeNorSizeDeletesAMessage() throws Exception {
         Sqlite sql = new Sqlite(directory.resolve("default.db"));
         try (MessageDatabase database = new MessageDatabase(sql, settings(), new StoreClock(() -> 0, () -> 0))) {
-            database.write(List.of(StoreUpdate.ofChunk(key("orders.eu", 1), chunk(1, 5))), 1);
+            database.write(List.of(StoreUpdate.ofChunk(key("orders.eu", 1), chunk(1, 5))), List.of(), 1);
             new StoreCounters(sql).add("bytes", DurableSettings.BYTES_MAX);
 
             database.expiry().expire(Duration.ofDays(40_000).toMillis(), Long.MAX_VALUE, StoreExpiry.TOMBSTONES_MAX);

@@ -336,7 +336,8 @@ final class NodeSetup {
         }
         return link.port() == DEFAULT_LINK_PORT
                 && !link.host().startsWith("127.")
-                && (Hosts.isWildcard(link.host()) || link.host().equals(LocalMachine.addressToward(List.of())));
+                && (Hosts.isWildcard(link.host())
+                        || link.host().equals(LocalMachine.addressToward(List.of(), ProxySettings.DIRECT)));
     }
 
     private List<String> addressLines(ListenSettings link, boolean isEdge, boolean isDetected) {

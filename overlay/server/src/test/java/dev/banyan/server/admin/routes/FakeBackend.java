@@ -30,6 +30,7 @@ import dev.banyan.overlay.base.storage.DurableBackup;
 import dev.banyan.overlay.base.storage.PruneReport;
 import dev.banyan.overlay.deploy.ClientDeployments;
 import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.engine.state.QuerySignatures;
 import dev.banyan.overlay.engine.state.Tables;
 import dev.banyan.overlay.engine.state.core.Entry;
 import dev.banyan.overlay.engine.state.core.StateMessage;
@@ -38,6 +39,7 @@ import dev.banyan.overlay.group.status.Bottleneck;
 import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.overlay.group.status.DurableStatus;
 import dev.banyan.overlay.group.status.NodeStatus;
+import dev.banyan.overlay.net.security.MessageSignatures;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
@@ -241,7 +243,8 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     volatile Supplier<CompletionStage<SendReport>> preload = () -> CompletableFuture.completedFuture(SENT);
     volatile Health health = new Health(true, List.of());
 
-    private final QueryService questions = new QueryService(100, new Alone());
+    private final QueryService questions =
+            new QueryService(100, new Alone(), new QuerySignatures(MessageSignatures.none(), "", ""));
     private long valuesWritten;
     /** What is written is there at once. */
     final Tables tables = new Tables("g", 100, this::written);

@@ -578,7 +578,7 @@ final class FetchLeases {
 
     private void grantLease(String key, NodeId member, long grant, List<NodeId> holderLeases, long nowNanos) {
         downloads.put(key, new LeasedDownload(member, grant, false, holderLeases, nowNanos));
-        onLeaseGranted(new TransferMessage.FetchGranted(key, member, grant), nowNanos);
+        onLeaseGranted(new TransferMessage.FetchGranted(key, member, grant, Optional.empty()), nowNanos);
     }
 
     /** Accepts a lease, or forwards it toward the new leaseholder. Also handles the denial of a bundle's lease. */
@@ -642,7 +642,8 @@ final class FetchLeases {
      */
     void acceptOfferedLease(String key, long grant, long nowNanos) {
         if (mayAcceptOfferedLease(key, grant)) {
-            onLeaseGranted(new TransferMessage.FetchGranted(key, neighbourhood.self, grant), nowNanos);
+            onLeaseGranted(
+                    new TransferMessage.FetchGranted(key, neighbourhood.self, grant, Optional.empty()), nowNanos);
         }
     }
 

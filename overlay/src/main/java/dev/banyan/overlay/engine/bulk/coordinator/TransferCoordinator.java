@@ -216,13 +216,8 @@ public final class TransferCoordinator {
         });
     }
 
-    /** Records the rates at which this node has received and sent a transfer; see {@link TransferEffect.Measured}. */
-    public List<CoordinatorEffect> ratesMeasured(long nowNanos, TransferId id, AccessRate rate) {
-        return ratesMeasured(nowNanos, id, rate, false);
-    }
-
     /**
-     * Records the rates at which this node has received and sent a transfer, unless this node is {@linkplain
+     * Records the rates at which this node has received and sent a transfer ({@link TransferEffect.Measured}), unless this node is {@linkplain
      * #setStarved short of CPU time}. In either case, a slow download may offer its lease to a recipient.
      *
      * @param wasCpuBound whether the transfer had to wait for a CPU during the measurement. If so, the rates count only as a

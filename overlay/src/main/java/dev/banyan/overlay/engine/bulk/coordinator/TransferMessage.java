@@ -51,15 +51,6 @@ public sealed interface TransferMessage {
             trace = trace.filter(traceParent -> traceParent.length() <= TRACE_CHARS_MAX);
         }
 
-        public Announce(
-                TransferHeader header,
-                boolean sourceBelow,
-                boolean complete,
-                TransferLimit limit,
-                Optional<InlineContent> content) {
-            this(header, sourceBelow, complete, limit, content, Optional.empty(), Optional.empty());
-        }
-
         public Announce withTrace(Optional<String> traceParent) {
             return new Announce(header, sourceBelow, complete, limit, content, traceParent, sparesEarlier);
         }
@@ -229,11 +220,7 @@ public sealed interface TransferMessage {
      *     message then goes to all members, so that they request the parts separately
      */
     record FetchGranted(String key, NodeId member, long grant, Optional<Boolean> mayDownloadParts)
-            implements TransferMessage {
-        public FetchGranted(String key, NodeId member, long grant) {
-            this(key, member, grant, Optional.empty());
-        }
-    }
+            implements TransferMessage {}
 
     /**
      * Reports to the root that a download has made progress since the last report, or still awaits its first byte.

@@ -244,12 +244,8 @@ public final class TransferCore {
      *
      * @param role the peer's role. It is {@link LinkRole#PARENT} if this node opened the link. If the peer opened it,
      *     the role is the result of {@code GroupCore.roleOnBulkLink}
+     * @param remote whether the peer is in another site
      */
-    public List<TransferEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role) {
-        return linkOpened(nowNanos, link, peer, role, false);
-    }
-
-    /** As {@link #linkOpened(long, int, NodeId, LinkRole)}, for a peer that may be in another site. */
     public List<TransferEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role, boolean remote) {
         state.nowNanos = nowNanos;
         BulkPeer opened = new BulkPeer(link, peer, role);

@@ -76,7 +76,7 @@ class BundleLeasesTest extends OneDirectory {
         from(CHILD, new FetchProgressed(KEY, CHILD, 1, true));
         assertThat(claim(PART, X).after(500).sentTo(X)).isEmpty();
         assertThat(from(CHILD, new ContentKept(PART, CHILD, Optional.empty())).sentTo(CHILD))
-                .containsExactly(new FetchGranted(PART, CHILD, 1));
+                .containsExactly(new FetchGranted(PART, CHILD, 1, Optional.empty()));
     }
 
     @Test

@@ -168,7 +168,7 @@ class FetchLeasesTest extends OneDirectory {
         lookUp(KEY);
         assertThat(grantees()).containsExactly(CHILD);
         from(X, new ContentKept(KEY, X, Optional.empty()));
-        assertThat(sentTo(X)).containsExactly(new FetchGranted(KEY, X, 2));
+        assertThat(sentTo(X)).containsExactly(new FetchGranted(KEY, X, 2, Optional.empty()));
     }
 
     @Test

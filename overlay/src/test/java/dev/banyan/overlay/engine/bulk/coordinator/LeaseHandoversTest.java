@@ -37,7 +37,8 @@ class LeaseHandoversTest extends OneDirectory {
     private List<LeaseOffered> supplyChild(long downloadRate, long limit, boolean busy) {
         TransferHeader own = downloadBy(SELF, 1);
         neighbours().told(directory.want(nowNanos, KEY, true));
-        from(PARENT, new TransferMessage.FetchGranted(KEY, SELF, 1)).send(own, limit, Optional.empty());
+        from(PARENT, new TransferMessage.FetchGranted(KEY, SELF, 1, Optional.empty()))
+                .send(own, limit, Optional.empty());
         List<LeaseOffered> offers = new ArrayList<>();
         for (int second = 1; second <= 10; second++) {
             ResultEntry progress = new ResultEntry(CHILD, second, new MemberState.Receiving(second * sendRate));

@@ -133,7 +133,7 @@ public abstract class OneDirectory {
     }
 
     OneDirectory measured(TransferId id, AccessRate rate) {
-        return told(directory.ratesMeasured(nowNanos, id, rate));
+        return told(directory.ratesMeasured(nowNanos, id, rate, false));
     }
 
     OneDirectory upLimited(long bitsPerSecond) {

@@ -157,7 +157,8 @@ class DetoursTest {
         roster.put(
                 HUB,
                 new RosterMember(
-                        new Member(HUB, new Rank(0, 1, HUB), 4, "hub:7360", Optional.of(Site.NONE)), Optional.empty()));
+                        new Member(HUB, new Rank(0, 1, HUB), 4, "hub:7360", Optional.of(Site.NONE), Optional.empty()),
+                        Optional.empty()));
         failures.add(new FailedDial(B2, HUB));
 
         assertThat(new PairReachability(roster, failures, isolated).mustParentDial(HUB, B2))

@@ -129,7 +129,7 @@ final class CoreProbe {
     }
 
     CoreProbe linkOpened(int link, NodeId peer, LinkRole role) {
-        return told(core.linkOpened(nowNanos, link, peer, role));
+        return told(core.linkOpened(nowNanos, link, peer, role, false));
     }
 
     CoreProbe linkClosed(int link) {
