@@ -33,10 +33,7 @@ final class WideFrames {
             throw new IOException(
                     "a relayed message of " + payload.length + " bytes is too short to contain its number");
         }
-        if (payload.length > BYTES_MAX
-                || !relayedIds.add(ByteBuffer.wrap(payload).getLong())) {
-            return false;
-        }
-        return true;
+        return payload.length <= BYTES_MAX
+                && relayedIds.add(ByteBuffer.wrap(payload).getLong());
     }
 }

@@ -349,9 +349,7 @@ final class DeliveryDecoder<T> {
         }
         lost.add(stream);
         if (lost.size() > lostLimit) {
-            StreamId oldest = lost.iterator().next();
-            lost.remove(oldest);
-            streams.remove(oldest);
+            streams.remove(lost.removeFirst());
         }
     }
 

@@ -156,11 +156,7 @@ final class CandidateTable {
     }
 
     private KnownPeer touch(NodeId node) {
-        KnownPeer k = known.get(node);
-        if (k == null) {
-            k = new KnownPeer(node);
-            known.put(node, k);
-        }
+        KnownPeer k = known.computeIfAbsent(node, KnownPeer::new);
         k.updatedAtNanos = context.now();
         return k;
     }

@@ -37,12 +37,9 @@ final class FailoverState {
 
     /** Whether the parent's plan names this node as the target of the given node. */
     boolean isAssignedToThisNode(NodeId node) {
-        for (Assignment assignment : parentPlan) {
-            if (assignment.child().equals(node) && assignment.target().equals(context.id())) {
-                return true;
-            }
-        }
-        return false;
+        return parentPlan.stream()
+                .anyMatch(assignment ->
+                        assignment.child().equals(node) && assignment.target().equals(context.id()));
     }
 
     /** Returns the peers to ask when the parent is lost: the assigned target first, then the plan's other targets. */

@@ -52,12 +52,9 @@ final class RootDuty {
 
     /** Returns the group's oldest member other than this node. */
     Optional<NodeId> rendezvous() {
-        for (NodeId contact : contacts) {
-            if (!contact.equals(context.id())) {
-                return Optional.of(contact);
-            }
-        }
-        return Optional.empty();
+        return contacts.stream()
+                .filter(contact -> !contact.equals(context.id()))
+                .findFirst();
     }
 
     /** Starts the heartbeats and polls when this node becomes the root. */

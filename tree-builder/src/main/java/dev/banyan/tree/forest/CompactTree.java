@@ -1,5 +1,7 @@
 package dev.banyan.tree.forest;
 
+import java.util.Arrays;
+
 /**
  * A degree-bounded tree, built greedily with all delays known. Each step attaches the node that the source can reach
  * soonest through any tree node with room for a child. This is Shi, Turner and Waldvogel's Compact Tree (Routing in
@@ -72,19 +74,11 @@ public final class CompactTree {
 
     /** The mean delay from the source over all other nodes, in nanoseconds; 0 if there are none. */
     public double meanDelayNanos() {
-        double sum = 0;
-        for (long delay : delayNanos) {
-            sum += delay;
-        }
-        return sum / Math.max(1, size() - 1);
+        return (double) Arrays.stream(delayNanos).sum() / Math.max(1, size() - 1);
     }
 
     /** The longest delay from the source, in nanoseconds; 0 if the source is the only node. */
     public long maxDelayNanos() {
-        long max = 0;
-        for (long delay : delayNanos) {
-            max = Math.max(max, delay);
-        }
-        return max;
+        return Arrays.stream(delayNanos).max().orElse(0);
     }
 }

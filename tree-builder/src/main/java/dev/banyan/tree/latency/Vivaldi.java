@@ -3,7 +3,6 @@ package dev.banyan.tree.latency;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.OptionalDouble;
 import java.util.random.RandomGenerator;
@@ -162,15 +161,9 @@ public final class Vivaldi {
 
     /** Records the sample and returns the median of the peer's recent samples. */
     private double medianFilter(NodeId peer, double rttSeconds) {
-        Samples samples = samplesByPeer.get(peer);
-        if (samples == null) {
-            samples = new Samples(FILTER_SIZE);
-            samplesByPeer.put(peer, samples);
-            if (samplesByPeer.size() > PEER_LIMIT) {
-                Iterator<NodeId> leastRecent = samplesByPeer.keySet().iterator();
-                leastRecent.next();
-                leastRecent.remove();
-            }
+        Samples samples = samplesByPeer.computeIfAbsent(peer, _ -> new Samples(FILTER_SIZE));
+        if (samplesByPeer.size() > PEER_LIMIT) {
+            samplesByPeer.pollFirstEntry();
         }
         samples.add(rttSeconds);
         return samples.median();

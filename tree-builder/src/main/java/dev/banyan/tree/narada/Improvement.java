@@ -1,6 +1,5 @@
 package dev.banyan.tree.narada;
 
-import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -108,11 +107,7 @@ final class Improvement {
                     && own.length == reply.costs().size();
             return same ? own : null;
         }
-        List<KnownMember> destinations = new ArrayList<>();
-        for (NodeId id : reply.members()) {
-            destinations.add(state.members.getOrAdd(id));
-        }
-        return destinations.toArray(KnownMember[]::new);
+        return reply.members().stream().map(state.members::getOrAdd).toArray(KnownMember[]::new);
     }
 
     private void probeNonNeighbours() {

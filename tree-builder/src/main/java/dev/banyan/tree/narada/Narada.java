@@ -9,6 +9,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** The state machine of one member of a Narada mesh. It dispatches inputs to the other classes of this package. */
 public final class Narada implements TreeProtocol {
@@ -86,18 +87,15 @@ public final class Narada implements TreeProtocol {
 
     /** Returns the known live members, including this member, in ascending order. */
     public List<NodeId> members() {
-        List<NodeId> living = new ArrayList<>();
-        for (KnownMember member : state.members.listed()) {
-            if (member.isLiving()) {
-                living.add(member.id);
-            }
-        }
-        return living;
+        return Stream.of(state.members.listed())
+                .filter(KnownMember::isLiving)
+                .map(member -> member.id)
+                .toList();
     }
 
-MeshState.Counters counters() {
-return state.counters;
-}
+    MeshState.Counters counters() {
+        return state.counters;
+    }
 
     /** Offers the neighbours and then the other members as candidate parents, each group nearest first. */
     private void offerCandidates() {

@@ -3,6 +3,7 @@ package dev.banyan.tree.narada;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,11 +127,7 @@ final class Refreshes {
     }
 
     private List<NodeId> memberIds() {
-        List<NodeId> ids = new ArrayList<>();
-        for (KnownMember member : state.members.listed()) {
-            ids.add(member.id);
-        }
-        return ids;
+        return Stream.of(state.members.listed()).map(member -> member.id).toList();
     }
 
     private List<MeshMessage.Route> routes() {

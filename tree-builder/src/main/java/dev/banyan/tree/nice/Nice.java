@@ -5,7 +5,6 @@ import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.TreeProtocol;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -97,16 +96,12 @@ public final class Nice implements TreeProtocol {
 
     /** The clusters this member is in, layer 0 first; for snapshots and tests. */
     public List<ClusterRoster> clusters() {
-        List<ClusterRoster> rosters = new ArrayList<>();
-        for (Cluster cluster : state.layers) {
-            rosters.add(cluster.roster());
-        }
-        return rosters;
+        return state.layers.stream().map(Cluster::roster).toList();
     }
 
-NiceState.Counters counters() {
-return state.counters;
-}
+    NiceState.Counters counters() {
+        return state.counters;
+    }
 
     private void contactsChanged(List<NodeId> contacts) {
         boolean sameRendezvous = !state.contacts.isEmpty()

@@ -24,11 +24,7 @@ final class PeerTable {
 
     /** Returns the node's entry, creating it if necessary, and marks it as used. */
     Peer getOrAdd(NodeId id) {
-        Peer peer = peers.get(id);
-        if (peer == null) {
-            peer = new Peer(id, rttSampleCount);
-            peers.put(id, peer);
-        }
+        Peer peer = peers.computeIfAbsent(id, _ -> new Peer(id, rttSampleCount));
         peer.usedBeat = currentBeat;
         return peer;
     }

@@ -148,9 +148,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
 
     /** Returns the records of all members, in insertion order. */
     public List<C> memberRecords() {
-        List<C> all = new ArrayList<>(entries.size());
-        entries.values().forEach(entry -> all.add(entry.memberRecord()));
-        return all;
+        return entries.values().stream().map(Entry::memberRecord).toList();
     }
 
     /** Whether any member may have lost its path to this node, and has not been evicted yet. */

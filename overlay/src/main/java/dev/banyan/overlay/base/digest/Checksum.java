@@ -69,8 +69,13 @@ public final class Checksum {
     }
 
     private static String suffixOf(byte[] bytes, int length) {
+        return LABEL + HexFormat.of().toHexDigits(crc32c(bytes, 0, length));
+    }
+
+    /** Returns the CRC-32C of a range of bytes. */
+    public static int crc32c(byte[] bytes, int from, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return LABEL + HexFormat.of().toHexDigits((int) crc.getValue());
+        crc.update(bytes, from, length);
+        return (int) crc.getValue();
     }
 }

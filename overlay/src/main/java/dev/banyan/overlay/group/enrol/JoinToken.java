@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group.enrol;
 
+import dev.banyan.overlay.base.digest.Checksum;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.tree.config.TextFile;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * A token that entitles a machine to a certificate. Its {@link #text} contains the secret, and {@link #toString} does not.
@@ -75,7 +75,7 @@ public record JoinToken(String id, String secret, IssuerLocation issuer, String 
                     bare.substring(bare.indexOf(PREFIX) + PREFIX.length()).split(PROOF_SEPARATOR, 2);
             byte[] bytes = Base64.getUrlDecoder().decode(parts[0]);
             int end = bytes.length - Integer.BYTES;
-            if (end > FIXED_BYTES && ByteBuffer.wrap(bytes).getInt(end) == checksum(bytes, end)) {
+            if (end > FIXED_BYTES && ByteBuffer.wrap(bytes).getInt(end) == Checksum.crc32c(bytes, 0, end)) {
                 String addresses = new String(bytes, FIXED_BYTES, end - FIXED_BYTES, StandardCharsets.US_ASCII);
                 return new JoinToken(
                         HEX.formatHex(bytes, 0, ID_BYTES),
@@ -107,7 +107,7 @@ public record JoinToken(String id, String secret, IssuerLocation issuer, String 
         ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + addresses.length + Integer.BYTES)
                 .put(HEX.parseHex(id + secret + issuer.keyId()))
                 .put(addresses);
-        bytes.putInt(checksum(bytes.array(), bytes.position()));
+        bytes.putInt(Checksum.crc32c(bytes.array(), 0, bytes.position()));
         return withProofAppended(
                 PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array()));
     }
@@ -124,12 +124,6 @@ public record JoinToken(String id, String secret, IssuerLocation issuer, String 
 
     private String withProofAppended(String text) {
         return proof.isEmpty() ? text : text + PROOF_SEPARATOR + proof;
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(bytes, 0, length);
-        return (int) checksum.getValue();
     }
 
     @Override

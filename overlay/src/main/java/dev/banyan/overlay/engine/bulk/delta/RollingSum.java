@@ -1,6 +1,6 @@
 package dev.banyan.overlay.engine.bulk.delta;
 
-import java.util.zip.CRC32C;
+import dev.banyan.overlay.base.digest.Checksum;
 
 /**
  * A rolling checksum over a window of fixed length. It is CRC32C without the initial value and the final XOR, because
@@ -21,13 +21,13 @@ final class RollingSum {
 
     RollingSum(int windowBytes) {
         this.windowBytes = windowBytes;
-        crcOfZeroWindow = crc(new byte[windowBytes], windowBytes);
+        crcOfZeroWindow = Checksum.crc32c(new byte[windowBytes], 0, windowBytes);
         byte[] window = new byte[windowBytes + 1];
-        int zerosCrc = crc(window, window.length);
+        int zerosCrc = Checksum.crc32c(window, 0, window.length);
         // The CRC is linear, so a byte's contribution is the XOR of the contributions of its set bits.
         for (int bit = 1; bit < leaveTable.length; bit <<= 1) {
             window[0] = (byte) bit;
-            int contribution = crc(window, window.length) ^ zerosCrc;
+            int contribution = Checksum.crc32c(window, 0, window.length) ^ zerosCrc;
             for (int rest = 0; rest < bit; rest++) {
                 leaveTable[bit | rest] = leaveTable[rest] ^ contribution;
             }
@@ -46,21 +46,13 @@ final class RollingSum {
         return table;
     }
 
-    private static int crc(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
-    }
-
     /** Converts the standard CRC32C of a window to its rolling sum. */
     int ofCrc(int crc) {
         return crc ^ crcOfZeroWindow;
     }
 
     int of(byte[] bytes, int from) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, from, windowBytes);
-        return ofCrc((int) crc.getValue());
+        return ofCrc(Checksum.crc32c(bytes, from, windowBytes));
     }
 
     /** The sum after the window has moved by one byte. */

@@ -63,17 +63,9 @@ public record LiveInspection(LiveCore core) {
 
     /** Whether the child is excluded from the stream's low watermark. */
     public boolean isExcluded(StreamId id, NodeId child) {
-        StreamState stream = core.state.streams.get(id);
-        if (stream == null) {
-            return false;
-        }
-        for (Channel channel : stream.channels) {
-            if (channel.excluded && channel.link.peer.equals(child)) {
-                return true;
-            }
-        }
-        return false;
-    }
+StreamState stream = core.state.streams.get(id);
+return stream != null && stream.channels.stream().anyMatch(channel -> channel.excluded && channel.link.peer.equals(child));
+}
 
     /**
      * At the root: whether the low watermark ignores a missing member, because the member was already excluded when it

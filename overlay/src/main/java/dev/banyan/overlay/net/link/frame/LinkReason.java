@@ -1,5 +1,7 @@
 package dev.banyan.overlay.net.link.frame;
 
+import java.util.stream.Stream;
+
 /** The reason why a link was refused or ended. The code is sent on the wire, so its meaning must never change. */
 public enum LinkReason {
     /** No other reason applies, or a REFUSED or BYE frame has a code that this release does not know. */
@@ -116,11 +118,9 @@ public enum LinkReason {
 
     /** The reason with this number, or {@link #OTHER}. */
     public static LinkReason ofCode(int code) {
-        for (LinkReason reason : values()) {
-            if (reason.code == code) {
-                return reason;
-            }
-        }
-        return OTHER;
+        return Stream.of(values())
+                .filter(reason -> reason.code == code)
+                .findFirst()
+                .orElse(OTHER);
     }
 }
