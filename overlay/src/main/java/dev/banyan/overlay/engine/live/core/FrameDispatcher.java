@@ -35,17 +35,13 @@ record FrameDispatcher(LiveState state, Components components) {
             drop(handle, bytes, DropReason.NOT_WANTED);
         } else if (channel == null) {
             drop(handle, bytes, DropReason.PROTOCOL_ERROR);
-            components
-                    .neighbours()
-                    .closeForProtocolError(link, "data for stream " + alias + ", which was not announced");
+            closeForProtocolError(link, "data for stream " + alias + ", which was not announced");
         } else if (offset < 0 || bytes <= 0 || end > channel.grantedUntil) {
             drop(handle, bytes, DropReason.PROTOCOL_ERROR);
-            components
-                    .neighbours()
-                    .closeForProtocolError(
-                            link,
-                            "data for " + channel.stream.id + " from " + offset + " to " + end
-                                    + " exceeds the credit, which ends at " + channel.grantedUntil);
+            closeForProtocolError(
+                    link,
+                    "data for " + channel.stream.id + " from " + offset + " to " + end
+                            + " exceeds the credit, which ends at " + channel.grantedUntil);
         } else {
             appendOrDrop(channel, offset, bytes, handle);
         }
@@ -76,6 +72,10 @@ record FrameDispatcher(LiveState state, Components components) {
         state.emit(new LiveEffect.Append(stream.id, handle, duplicatePrefixBytes, bytes - duplicatePrefixBytes));
     }
 
+    private void closeForProtocolError(PeerLink link, String reason) {
+        components.neighbours().closeForProtocolError(link, reason);
+    }
+
     private void drop(long handle, int bytes, DropReason reason) {
         if (reason == DropReason.DUPLICATE) {
             state.counters.duplicateBytes += bytes;
@@ -95,11 +95,8 @@ record FrameDispatcher(LiveState state, Components components) {
         /** Returns whether the peer has the expected role, and fails the link if it does not. */
         private boolean checkSenderRole(boolean expectsChild, String frameDescription) {
             if (link.isChild() != expectsChild) {
-                components
-                        .neighbours()
-                        .closeForProtocolError(
-                                link,
-                                "unexpected " + frameDescription + " from a " + (expectsChild ? "parent" : "child"));
+                closeForProtocolError(
+                        link, "unexpected " + frameDescription + " from a " + (expectsChild ? "parent" : "child"));
                 return false;
             }
             return true;
@@ -138,11 +135,8 @@ record FrameDispatcher(LiveState state, Components components) {
 
         private void onStreamAnnounced(LiveFrame.StreamAnnounced frame) {
             if (!link.isNextPeerAlias(frame.alias())) {
-                components
-                        .neighbours()
-                        .closeForProtocolError(
-                                link,
-                                "stream " + frame.stream() + " was announced with the invalid alias " + frame.alias());
+                closeForProtocolError(
+                        link, "stream " + frame.stream() + " was announced with the invalid alias " + frame.alias());
                 return;
             }
             boolean hasEndedPermanently =
@@ -211,10 +205,7 @@ record FrameDispatcher(LiveState state, Components components) {
                     components.upstreams().positionReceived(channel);
                     state.touch(channel.stream);
                 } else if (!link.wasAssignedByPeer(held.alias())) {
-                    components
-                            .neighbours()
-                            .closeForProtocolError(
-                                    link, "position for stream " + held.alias() + ", which was not announced");
+                    closeForProtocolError(link, "position for stream " + held.alias() + ", which was not announced");
                     return;
                 }
             }
@@ -223,12 +214,10 @@ record FrameDispatcher(LiveState state, Components components) {
         private void onGrant(LiveFrame.Grant frame) {
             Channel channel = link.byOwnAlias(frame.alias());
             if (frame.from() < 0 || frame.until() < frame.from() || !link.wasAssignedHere(frame.alias())) {
-                components
-                        .neighbours()
-                        .closeForProtocolError(
-                                link,
-                                "invalid credit range for stream " + frame.alias() + ": " + frame.from() + " to "
-                                        + frame.until());
+                closeForProtocolError(
+                        link,
+                        "invalid credit range for stream " + frame.alias() + ": " + frame.from() + " to "
+                                + frame.until());
                 return;
             }
             if (channel == null) {
@@ -258,12 +247,10 @@ record FrameDispatcher(LiveState state, Components components) {
             if (frame.from() < 0
                     || frame.until() < frame.from()
                     || (channel == null && !link.wasAssignedByPeer(frame.alias()))) {
-                components
-                        .neighbours()
-                        .closeForProtocolError(
-                                link,
-                                "invalid credit range for the peer's own stream " + frame.alias() + ": " + frame.from()
-                                        + " to " + frame.until());
+                closeForProtocolError(
+                        link,
+                        "invalid credit range for the peer's own stream " + frame.alias() + ": " + frame.from() + " to "
+                                + frame.until());
                 return;
             }
             if (channel != null && canServeFrom(channel, frame.from())) {
@@ -366,11 +353,8 @@ record FrameDispatcher(LiveState state, Components components) {
         private void onEnded(LiveFrame.Ended frame) {
             StreamState stream = state.streams.get(frame.stream());
             if (stream != null && stream.local && !stream.isEnded() && frame.cause() == EndCause.CLOSED) {
-                components
-                        .neighbours()
-                        .closeForProtocolError(
-                                link,
-                                "unexpected end of " + stream.id + ", whose publisher is still open on this node");
+                closeForProtocolError(
+                        link, "unexpected end of " + stream.id + ", whose publisher is still open on this node");
                 return;
             }
             components.endings().endedReceived(link, frame);

@@ -51,21 +51,15 @@ public record LiveInspection(LiveCore core) {
         if (stream == null) {
             return null;
         }
-        return new StreamStatus(
-                stream.hasLog,
-                stream.firstBoundary,
-                stream.logStart,
-                stream.logEnd,
-                stream.creditEnd,
-                stream.floor,
-                stream.isEnded());
+        return new StreamStatus(stream.logEnd, stream.creditEnd, stream.floor);
     }
 
     /** Whether the child is excluded from the stream's low watermark. */
     public boolean isExcluded(StreamId id, NodeId child) {
-StreamState stream = core.state.streams.get(id);
-return stream != null && stream.channels.stream().anyMatch(channel -> channel.excluded && channel.link.peer.equals(child));
-}
+        StreamState stream = core.state.streams.get(id);
+        return stream != null
+                && stream.channels.stream().anyMatch(channel -> channel.excluded && channel.link.peer.equals(child));
+    }
 
     /**
      * At the root: whether the low watermark ignores a missing member, because the member was already excluded when it
