@@ -17,9 +17,4 @@ public record SimCategories(List<String> names, ToIntFunction<Object> indexOf) {
             throw new IllegalArgumentException("names must contain at least one category, was empty");
         }
     }
-
-    /** Returns a classification with one category for all messages. */
-    public static SimCategories single() {
-        return new SimCategories(List.of("all"), _ -> 0);
-    }
 }

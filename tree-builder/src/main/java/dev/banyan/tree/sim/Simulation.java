@@ -16,11 +16,6 @@ public final class Simulation implements SimView {
     private final long seed;
     private final Kernel kernel;
 
-    /** Creates a simulation at virtual time 0, with no nodes and a single message category. */
-    public Simulation(long seed, SimSettings settings, SimDelay delay) {
-        this(seed, settings, delay, SimCategories.single());
-    }
-
     /** Creates a simulation at virtual time 0, with no nodes. */
     public Simulation(long seed, SimSettings settings, SimDelay delay, SimCategories categories) {
         this.seed = seed;

@@ -24,7 +24,8 @@ final class Gossip implements SimProcess {
         Simulation sim = new Simulation(
                 seed,
                 ScriptedProcess.settings().withLoss(0.01, 0.01),
-                (from, to) -> from == to ? 0 : 5_000_000L + 1000L * ((from * 31L + to * 31L) % 100_000));
+                (from, to) -> from == to ? 0 : 5_000_000L + 1000L * ((from * 31L + to * 31L) % 100_000),
+                ScriptedProcess.ONE_CATEGORY);
         for (int i = 0; i < nodes; i++) {
             sim.limitUplink(i, 100_000_000);
             sim.join(i, new Gossip(i, nodes, sim.randomFor(i)));

@@ -8,6 +8,8 @@ import java.util.function.Function;
 
 /** A process for tests: keeps a log of what it is told, does what commands say, answers as its script says. */
 final class ScriptedProcess implements SimProcess {
+    static final SimCategories ONE_CATEGORY = new SimCategories(List.of("all"), _ -> 0);
+
     /** One line per event. */
     record Entry(long nanos, SimEvent event) {}
 
@@ -83,7 +85,7 @@ final class ScriptedProcess implements SimProcess {
 
     /** Two nodes, 10 ms apart, that both accept links. */
     static Simulation pair(SimSettings settings, ScriptedProcess a, ScriptedProcess b) {
-        Simulation sim = new Simulation(1, settings, (from, to) -> from == to ? 0 : 10 * MILLI);
+        Simulation sim = new Simulation(1, settings, (from, to) -> from == to ? 0 : 10 * MILLI, ONE_CATEGORY);
         sim.join(0, a);
         sim.join(1, b);
         return sim;

@@ -50,7 +50,8 @@ class SimLinkFuzzTest {
                     .withJitterMax(Duration.ofMillis(20))
                     .withDialTimeout(Duration.ofMillis(500))
                     .withLinkBuffers(new SimSettings.LinkBuffers(100_000, 20_000, 60_000, 500));
-            sim = new Simulation(seed, settings, (from, to) -> (5 + 7L * (from + to)) * MILLI)
+            sim = new Simulation(
+                            seed, settings, (from, to) -> (5 + 7L * (from + to)) * MILLI, ScriptedProcess.ONE_CATEGORY)
                     .setRerunCommand("mvn -pl tree-builder test -Dtest=SimLinkFuzzTest -Dbanyan.seed=" + seed);
             for (int i = 0; i < NODES; i++) {
                 sim.limitUplink(i, 4_000_000);

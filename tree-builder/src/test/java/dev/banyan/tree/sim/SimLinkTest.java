@@ -77,7 +77,8 @@ class SimLinkTest {
             Simulation lossy = new Simulation(
                     seed,
                     ScriptedProcess.settings().withLoss(0, 0.2).withJitterMax(Duration.ofMillis(30)),
-                    (a, b) -> 10 * MILLI);
+                    (a, b) -> 10 * MILLI,
+                    ScriptedProcess.ONE_CATEGORY);
             lossy.join(0, from);
             lossy.join(1, to);
             lossy.command(0, new Do(new SimEffect.OpenLink(1, 1, "hello", 100)));

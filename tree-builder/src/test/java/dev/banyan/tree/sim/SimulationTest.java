@@ -41,7 +41,7 @@ class SimulationTest {
                 return 0;
             }
         };
-        Simulation sim = new Simulation(1, ScriptedProcess.settings(), (from, to) -> 0);
+        Simulation sim = new Simulation(1, ScriptedProcess.settings(), (from, to) -> 0, ScriptedProcess.ONE_CATEGORY);
         sim.join(0, stuck);
 
         assertThatThrownBy(() -> sim.runUntil(1))

@@ -32,11 +32,6 @@ public record QuerySignatures(MessageSignatures node, String group, String self)
     /** A response and its unverified signature, {@code proof}, which is empty if the responding member is also the asker. */
     record Envelope(Outcome outcome, Value proof) {}
 
-    /** For a node without certificates. */
-    static QuerySignatures none() {
-        return new QuerySignatures(MessageSignatures.none(), "", "");
-    }
-
     /** Returns a number that no other member can predict. */
     static long nonce() {
         return Nonces.RANDOM.nextLong();

@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
-import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.engine.bulk.disk.DiskPool;
 import dev.banyan.overlay.engine.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.NoDirectories;
 import dev.banyan.overlay.engine.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
@@ -24,6 +24,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.DefaultEventLoop;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -68,8 +69,8 @@ class ChunkWritesTest {
                         header,
                         new TransferFile.Storage(
                                 directory,
-                                PartialCopyCleaner.NONE,
-                                DirectoryStore.NONE,
+                                new PartialCopyCleaner(Duration.ZERO, () -> Instant.MIN),
+                                new NoDirectories(),
                                 FileOpener.SYSTEM,
                                 DiskBudget.withoutLimits(),
                                 CommitGuard.ALWAYS),

@@ -10,8 +10,8 @@ import dev.banyan.overlay.base.platform.FileStatus;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
-import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.NoDirectories;
 import dev.banyan.overlay.engine.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.engine.bulk.disk.SourceFile;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
@@ -27,6 +27,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -75,8 +76,8 @@ class TransferFileTest {
                 header,
                 new TransferFile.Storage(
                         Files.createDirectory(root.resolve("in")),
-                        PartialCopyCleaner.NONE,
-                        DirectoryStore.NONE,
+                        new PartialCopyCleaner(Duration.ZERO, () -> Instant.MIN),
+                        new NoDirectories(),
                         FileOpener.SYSTEM,
                         DiskBudget.withoutLimits(),
                         CommitGuard.ALWAYS),
@@ -142,8 +143,8 @@ class TransferFileTest {
                 header,
                 new TransferFile.Storage(
                         Files.createDirectory(root.resolve("direct")),
-                        PartialCopyCleaner.NONE,
-                        DirectoryStore.NONE,
+                        new PartialCopyCleaner(Duration.ZERO, () -> Instant.MIN),
+                        new NoDirectories(),
                         FileOpener.SYSTEM,
                         DiskBudget.withoutLimits(),
                         CommitGuard.ALWAYS),
@@ -181,8 +182,8 @@ class TransferFileTest {
                 large,
                 new TransferFile.Storage(
                         directory,
-                        PartialCopyCleaner.NONE,
-                        DirectoryStore.NONE,
+                        new PartialCopyCleaner(Duration.ZERO, () -> Instant.MIN),
+                        new NoDirectories(),
                         FileOpener.SYSTEM,
                         DiskBudget.withoutLimits(),
                         CommitGuard.ALWAYS),

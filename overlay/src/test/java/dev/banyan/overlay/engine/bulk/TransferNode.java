@@ -9,10 +9,10 @@ import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.Records;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
-import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.engine.bulk.disk.DiskPool;
 import dev.banyan.overlay.engine.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.NoDirectories;
 import dev.banyan.overlay.engine.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.engine.bulk.disk.ScratchFile;
 import dev.banyan.overlay.engine.bulk.disk.SourceFile;
@@ -365,7 +365,7 @@ final class TransferNode implements TransferListener {
                 opener,
                 cleaner,
                 DiskBudget.withoutLimits(),
-                DirectoryStore.NONE,
+                new NoDirectories(),
                 this);
     }
 

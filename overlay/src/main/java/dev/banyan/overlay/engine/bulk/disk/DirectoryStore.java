@@ -12,32 +12,6 @@ import java.util.Optional;
  * at its target. The methods block, and may be called on any thread.
  */
 public interface DirectoryStore {
-    /** Rejects every directory. */
-    DirectoryStore NONE = new DirectoryStore() {
-        @Override
-        public void checkReceivable(Path target, TransferHeader header) throws StoreException {
-            throw new StoreException(
-                    StoreException.Kind.NAME_REFUSED, "cannot receive " + target + ": it is a directory");
-        }
-
-        @Override
-        public Optional<SourceContent> openIncomingVersion(Path target, TransferHeader header) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<SourceContent> openCurrentVersion(Path target) {
-            return Optional.empty();
-        }
-
-        @Override
-        public DirectoryCopy receive(
-                Path target, TransferHeader header, Path unpackDirectory, FileChannel earlyChunks, BitSet claimedChunks)
-                throws IOException {
-            throw new IOException("it is a directory");
-        }
-    };
-
     /** Fails if the directory cannot have this name, or if this node cannot unpack it. */
     void checkReceivable(Path target, TransferHeader header) throws StoreException;
 

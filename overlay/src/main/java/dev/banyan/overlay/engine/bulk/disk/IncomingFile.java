@@ -167,20 +167,9 @@ public final class IncomingFile implements ChunkFile {
      * @param directory the directory of the target; must exist
      * @param name the sender's name for the file; refused unless it is a plain file name without a path
      * @param transferToken identifies the transfer in the name of the temporary file
-     * @param sizeBytes size of the whole file; 0 or more
-     * @throws StoreException if a check fails or the file cannot be created; no file is left behind
-     */
-    public static IncomingFile open(
-            Path directory, String name, String transferToken, long sizeBytes, FileOpener opener)
-            throws StoreException {
-        return open(directory, name, transferToken, sizeBytes, sizeBytes, opener, DiskBudget.withoutLimits());
-    }
-
-    /**
-     * Like {@link #open(Path, String, String, long, FileOpener)}, for a file whose size may not be known yet.
-     *
-     * @param sizeBytes an upper bound of the size, until {@link #setFinalLength}
+     * @param sizeBytes the size of the whole file, or an upper bound until {@link #setFinalLength}; 0 or more
      * @param reserveBytes the disk space to reserve now
+     * @throws StoreException if a check fails or the file cannot be created; no file is left behind
      */
     public static IncomingFile open(
             Path directory,
@@ -547,15 +536,8 @@ public final class IncomingFile implements ChunkFile {
      * be read until {@link #close}, for neighbours that need chunks.
      *
      * @param listener called just before the commit, which it can reject
+     * @param guard must allow the commit, except of a newly unpacked directory
      * @throws StoreException if the file was not committed
-     */
-    public void finish(FileMetadata metadata, CommitListener listener) throws StoreException {
-        finish(metadata, listener, CommitGuard.ALWAYS);
-    }
-
-    /**
-     * Like {@link #finish(FileMetadata, CommitListener)}, but commits only if the guard allows it. A newly unpacked
-     * directory is committed without asking the guard.
      */
     public void finish(FileMetadata metadata, CommitListener listener, CommitGuard guard) throws StoreException {
         diskClaim.close();

@@ -37,9 +37,6 @@ import org.slf4j.LoggerFactory;
  * thread of the pool for disk I/O.
  */
 public final class PartialCopyCleaner {
-    /** A cleaner that disables resumption. Its clock always returns {@link Instant#MIN}, so no partial copy expires. */
-    public static final PartialCopyCleaner NONE = new PartialCopyCleaner(Duration.ZERO, () -> Instant.MIN);
-
     private static final Logger LOG = LoggerFactory.getLogger(PartialCopyCleaner.class);
     private static final Pattern TEMPORARY_NAME =
             Pattern.compile("(\\..+\\.[0-9a-f]{16})\\.(part|state)", Pattern.DOTALL);

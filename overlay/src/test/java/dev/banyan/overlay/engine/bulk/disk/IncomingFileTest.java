@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
@@ -55,7 +56,7 @@ class IncomingFileTest {
         write(store, 0, "hello");
         assertThat(names()).containsExactly(".a.txt.t1.part");
 
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
 
         assertThat(names()).containsExactly("a.txt");
@@ -67,7 +68,7 @@ class IncomingFileTest {
         IncomingFile store = open("a", 5);
         write(store, 0, "hello");
         assertThat(read(store, 1, 3)).isEqualTo("ell");
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         assertThat(read(store, 0, 5)).isEqualTo("hello");
         store.close();
     }
@@ -76,7 +77,7 @@ class IncomingFileTest {
     void aFinishedFileThatWasChangedSinceIsNotReadAsIfItWereWhatCame() throws IOException {
         IncomingFile store = open("a", 5);
         write(store, 0, "hello");
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         Files.writeString(directory.resolve("a"), "HELLO");
         Files.setLastModifiedTime(directory.resolve("a"), FileTime.from(Instant.EPOCH));
         assertThatThrownBy(() -> read(store, 0, 5)).hasMessageContaining("changed");
@@ -93,7 +94,7 @@ class IncomingFileTest {
         store.write(0, bytes);
         assertThat(bytes.readableBytes()).isEqualTo(6);
         bytes.release();
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
         assertThat(directory.resolve("a")).hasContent("abcdef");
     }
@@ -101,7 +102,7 @@ class IncomingFileTest {
     @Test
     void anEmptyFileIsFinishedWithoutAWrite() throws IOException {
         IncomingFile store = open("empty", 0);
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
         assertThat(directory.resolve("empty")).isEmptyFile();
     }
@@ -117,7 +118,7 @@ class IncomingFileTest {
         IncomingFile store = open("copy", 5);
         write(store, 0, "hello");
 
-        store.finish(source.metadata(), CommitListener.NONE);
+        store.finish(source.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
 
         Path copy = directory.resolve("copy");
@@ -131,7 +132,7 @@ class IncomingFileTest {
     void aFileOfUnknownTraitsHasThoseThatTheReceiverGivesIt() throws IOException {
         Instant before = Instant.now().minusSeconds(60);
         IncomingFile store = open("copy", 0);
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
         assertThat(Files.getLastModifiedTime(directory.resolve("copy")).toInstant())
                 .isAfter(before);
@@ -161,7 +162,7 @@ class IncomingFileTest {
         for (int round = 0; round < 20; round++) {
             IncomingFile store = open("a", fresh.length);
             store.write(0, Unpooled.wrappedBuffer(round % 2 == 0 ? fresh : old));
-            store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+            store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
             store.close();
         }
         done.set(true);
@@ -184,7 +185,7 @@ class IncomingFileTest {
     void discardingAfterTheFinishKeepsTheFile() throws IOException {
         IncomingFile store = open("a", 3);
         write(store, 0, "new");
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         IncomingFile next = open("a", 3);
         store.discard();
         assertThat(names()).containsExactly(".a.t1.part", "a");
@@ -198,7 +199,7 @@ class IncomingFileTest {
             IncomingFile store = open("a", 3);
             write(store, 0, "new");
             Files.writeString(directory.resolve(".a.t1.part"), changed);
-            assertThatThrownBy(() -> store.finish(FileMetadata.UNKNOWN, CommitListener.NONE))
+            assertThatThrownBy(() -> store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS))
                     .hasMessageContaining("it has " + changed.length() + " bytes")
                     .hasMessageContaining("another program");
             store.discard();
@@ -243,7 +244,7 @@ class IncomingFileTest {
 
     private void finished(String name) throws IOException {
         IncomingFile store = open(name, 0);
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
     }
 
@@ -255,7 +256,7 @@ class IncomingFileTest {
             IncomingFile store = open("a", 3);
             write(store, 0, "new");
             assertThat(mode(directory.resolve(".a.t1.part"))).isEqualTo("rw-------");
-            store.finish(metadata, CommitListener.NONE);
+            store.finish(metadata, CommitListener.NONE, CommitGuard.ALWAYS);
             store.close();
             assertThat(mode(directory.resolve("a"))).isEqualTo(metadata.hasMode() ? "rw-r-----" : mode(ordinary));
         }
@@ -283,9 +284,9 @@ class IncomingFileTest {
         lines.start();
         logger.addAppender(lines);
         for (String name : List.of("a", "b")) {
-            IncomingFile store = IncomingFile.open(directory, name, "t1", 3, unsynced);
+            IncomingFile store = IncomingFile.open(directory, name, "t1", 3, 3, unsynced, DiskBudget.withoutLimits());
             write(store, 0, "new");
-            store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+            store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
             store.close();
         }
         logger.detachAppender(lines);
@@ -301,7 +302,7 @@ class IncomingFileTest {
         assertFails(Kind.NAME_REFUSED, () -> open("ä".repeat(128), 1));
         String longest = "ä".repeat(127) + "x";
         IncomingFile store = open(longest, 0);
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
         assertThat(names()).containsExactly(longest);
     }
@@ -317,9 +318,9 @@ class IncomingFileTest {
         Path outside = Files.writeString(directory.resolve("outside"), "secret");
         Path box = Files.createDirectory(directory.resolve("box"));
         Files.createSymbolicLink(box.resolve("a"), outside);
-        IncomingFile store = IncomingFile.open(box, "a", "t1", 3, FileOpener.SYSTEM);
+        IncomingFile store = IncomingFile.open(box, "a", "t1", 3, 3, FileOpener.SYSTEM, DiskBudget.withoutLimits());
         write(store, 0, "new");
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
         assertThat(outside).hasContent("secret");
         assertThat(Files.isSymbolicLink(box.resolve("a"))).isFalse();
@@ -338,7 +339,10 @@ class IncomingFileTest {
     void aDirectoryThatIsMissingOrAFileIsNamedInTheReason() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         for (Path bad : List.of(directory.resolve("none"), file, file.resolve("below"))) {
-            assertFails(Kind.DIRECTORY_UNUSABLE, () -> IncomingFile.open(bad, "a", "t1", 1, FileOpener.SYSTEM))
+            assertFails(
+                            Kind.DIRECTORY_UNUSABLE,
+                            () -> IncomingFile.open(
+                                    bad, "a", "t1", 1, 1, FileOpener.SYSTEM, DiskBudget.withoutLimits()))
                     .hasMessageContaining(bad.toString());
         }
     }
@@ -363,7 +367,8 @@ class IncomingFileTest {
 
     @Test
     void aDiskThatFillsUpIsATypedFailureWithTheReason() throws IOException {
-        IncomingFile store = IncomingFile.open(directory, "a", "t1", 10_000, FullDisk.withRoomFor(6_000));
+        IncomingFile store = IncomingFile.open(
+                directory, "a", "t1", 10_000, 10_000, FullDisk.withRoomFor(6_000), DiskBudget.withoutLimits());
         store.write(0, Unpooled.wrappedBuffer(filled(5_000, 'a')));
         assertFails(Kind.DISK_FULL, () -> store.write(5_000, Unpooled.wrappedBuffer(filled(5_000, 'b'))))
                 .hasMessageContaining("No space left on device")
@@ -392,7 +397,7 @@ class IncomingFileTest {
         IncomingFile first = open("a", 3);
         write(first, 0, "one");
         assertFails(Kind.IN_USE, () -> open("a", 3)).hasMessageContaining("its own receive directory");
-        first.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        first.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         first.close();
         assertThat(directory.resolve("a")).hasContent("one");
     }
@@ -402,7 +407,7 @@ class IncomingFileTest {
         Files.writeString(directory.resolve(".a.t1.part"), "left over and longer");
         IncomingFile store = open("a", 3);
         write(store, 0, "new");
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
         assertThat(directory.resolve("a")).hasContent("new");
     }
@@ -431,10 +436,10 @@ class IncomingFileTest {
                     }
                 };
         IncomingFile store =
-                Destination.of(directory, header, DirectoryStore.NONE, watched).open(true);
+                Destination.of(directory, header, new NoDirectories(), watched).open(true);
         assertThat(store.existing().orElseThrow().verifyEquals(content)).isTrue();
 
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
 
         assertThat(synced).containsExactly("a", directory.getFileName().toString());
@@ -442,7 +447,8 @@ class IncomingFileTest {
     }
 
     private IncomingFile open(String name, long sizeBytes) throws StoreException {
-        return IncomingFile.open(directory, name, "t1", sizeBytes, FileOpener.SYSTEM);
+        return IncomingFile.open(
+                directory, name, "t1", sizeBytes, sizeBytes, FileOpener.SYSTEM, DiskBudget.withoutLimits());
     }
 
     private static void write(IncomingFile store, long position, String text) throws StoreException {

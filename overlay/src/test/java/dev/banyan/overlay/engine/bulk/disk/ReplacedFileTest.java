@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.base.platform.AtomicRenamer;
 import dev.banyan.overlay.base.platform.OperatingSystem;
+import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -169,10 +170,11 @@ class ReplacedFileTest {
     }
 
     private IncomingFile receive(String text, FileOpener opener) throws IOException {
-        IncomingFile file = IncomingFile.open(directory, "a", text, text.length(), opener);
+        IncomingFile file = IncomingFile.open(
+                directory, "a", text, text.length(), text.length(), opener, DiskBudget.withoutLimits());
         try {
             file.write(0, Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
-            file.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+            file.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
             return file;
         } catch (StoreException e) {
             file.discard();

@@ -98,7 +98,7 @@ class ResumeFileTest {
         };
 
         IncomingFile store =
-                Destination.of(directory, HEADER, DirectoryStore.NONE, strict).open(true);
+                Destination.of(directory, HEADER, new NoDirectories(), strict).open(true);
 
         assertThat(store.earlierCopy().orElseThrow().claimed().stream()).containsExactly(0, 1, 300);
         store.close();
@@ -165,7 +165,7 @@ class ResumeFileTest {
         IncomingFile store = open(before, small);
         store.write(0, Unpooled.wrappedBuffer(new byte[1]));
         store.recordChunk(0, () -> new byte[64]);
-        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
         assertThat(files(before)).extracting(Path::getFileName).containsExactly(Path.of("small"));
 
@@ -313,7 +313,7 @@ class ResumeFileTest {
                 ? FullDisk.withRoomFor(200).open(path, options, attributes)
                 : FileOpener.SYSTEM.open(path, options, attributes);
         IncomingFile store =
-                Destination.of(before, HEADER, DirectoryStore.NONE, full).open(true);
+                Destination.of(before, HEADER, new NoDirectories(), full).open(true);
         write(store, 0);
         write(store, 1);
         ByteBuf into = Unpooled.buffer(CHUNK_BYTES);
@@ -364,7 +364,7 @@ class ResumeFileTest {
         TransferHeader small = header("small", 1, CHUNK_BYTES, 1);
         IncomingFile finished = open(before, small);
         finished.write(0, Unpooled.wrappedBuffer(new byte[1]));
-        finished.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        finished.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         IncomingFile next = open(before, small);
         finished.close();
         IncomingFile third = open(before, small);
@@ -442,7 +442,7 @@ class ResumeFileTest {
         assertThat(earlier.pages()).containsOnlyKeys(0, 1, 3);
         assertThat(earlier.pages().get(3)).isEqualTo(streamPage(3));
         again.setFinalLength(3L * CHUNK_BYTES + 5);
-        again.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
+        again.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS);
         again.close();
         assertThat(before.resolve("stream")).hasSize(3L * CHUNK_BYTES + 5);
         assertThat(state).doesNotExist();
@@ -467,7 +467,7 @@ class ResumeFileTest {
     }
 
     private static IncomingFile open(Path into, TransferHeader header) throws StoreException {
-        return Destination.of(into, header, DirectoryStore.NONE, FileOpener.SYSTEM)
+        return Destination.of(into, header, new NoDirectories(), FileOpener.SYSTEM)
                 .open(true);
     }
 

@@ -3,6 +3,7 @@ package dev.banyan.overlay.files.release.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
@@ -103,7 +104,7 @@ class DeathWhileReceivingTest {
                 passage.bring(index, store);
                 store.recordChunk(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
             }
-            store.finish(passage.header.metadata(), CommitListener.NONE);
+            store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
             return true;
         } catch (Killed e) {
             return false;
@@ -167,7 +168,7 @@ class DeathWhileReceivingTest {
             store.recordChunk(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
         }
         opener.count();
-        assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.NONE))
+        assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS))
                 .isInstanceOf(Killed.class);
         store.close();
 
@@ -178,7 +179,7 @@ class DeathWhileReceivingTest {
             next.read(passage.header.chunkOffset(index), passage.header.chunkLength(index), chunk);
             assertThat(chunk).isEqualTo(passage.chunk(index));
         }
-        next.finish(passage.header.metadata(), CommitListener.NONE);
+        next.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         next.close();
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(original));

@@ -3,6 +3,7 @@ package dev.banyan.overlay.files.release.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.base.BufferPools;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
@@ -40,7 +41,7 @@ class DirectoryPassageTest {
             passage.bring(index, store);
             assertThat(in.resolve("app")).doesNotExist();
         }
-        store.finish(passage.header.metadata(), CommitListener.NONE);
+        store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(original));
         // Late members get it from here.

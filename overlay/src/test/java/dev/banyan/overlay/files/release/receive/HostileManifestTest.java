@@ -7,6 +7,7 @@ import static dev.banyan.overlay.files.release.manifest.ManifestEntry.Kind.SYMBO
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
 import dev.banyan.overlay.engine.bulk.disk.Destination;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
@@ -170,7 +171,7 @@ class HostileManifestTest {
             for (int index = 0; index < header.chunkCount(); index++) {
                 store.write(header.chunkOffset(index), bytes.readSlice(header.chunkLength(index)));
             }
-            store.finish(header.metadata(), CommitListener.NONE);
+            store.finish(header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         } finally {
             store.discard();
         }
@@ -217,7 +218,7 @@ class HostileManifestTest {
                 .hasMessageContaining("a different manifest for the same version");
 
         store.write(0, Unpooled.wrappedBuffer(right));
-        store.finish(header.metadata(), CommitListener.NONE);
+        store.finish(header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
         assertThat(in.resolve("app").resolve("a")).exists();
     }

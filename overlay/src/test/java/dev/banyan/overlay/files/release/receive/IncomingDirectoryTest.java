@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.banyan.overlay.base.platform.FileStatus;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.StorageSettings;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
 import dev.banyan.overlay.engine.bulk.disk.Destination;
 import dev.banyan.overlay.engine.bulk.disk.DirectFile;
@@ -99,7 +100,7 @@ class IncomingDirectoryTest {
         // The files are on disk now, so they are no longer claimed.
         assertThat(budget.claimIfFree(in.resolve("other"), SMALL_FILES * 4096 * 2 / 5))
                 .isPresent();
-        store.finish(passage.header.metadata(), CommitListener.NONE);
+        store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
         assertThat(in.resolve("app/0")).hasSize(1500);
     }
@@ -125,7 +126,7 @@ class IncomingDirectoryTest {
         passage.bring(0, store);
         assertThat(store.directory().orElseThrow().reuseStoredFiles(_ -> {}).cardinality())
                 .isEqualTo(passage.header.chunkCount() - 1);
-        store.finish(passage.header.metadata(), CommitListener.NONE);
+        store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
 
         SparseSample.assertSparseCopy(image, in.resolve("second/disk.img"));
@@ -163,7 +164,7 @@ class IncomingDirectoryTest {
         IncomingFile store = passage.open(in, measuring);
         bringAllButTheTable(passage, store);
         passage.bring(0, store);
-        store.finish(passage.header.metadata(), CommitListener.NONE);
+        store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
 
         assertThat(peak.get()).isBetween((long) FILES * FILE_BYTES, FILES * FILE_BYTES + 2_000_000L);
@@ -216,7 +217,7 @@ class IncomingDirectoryTest {
         store.read(passage.header.chunkOffset(changed), Passage.CHUNK_BYTES, relayed);
         assertThat(relayed).isEqualTo(passage.chunk(changed));
         assertThat(reads).hasValue(0);
-        store.finish(passage.header.metadata(), CommitListener.NONE);
+        store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(many));
@@ -246,7 +247,7 @@ class IncomingDirectoryTest {
         }
 
         assertThat(store.isUntouched()).isTrue();
-        store.finish(passage.header.metadata(), CommitListener.NONE);
+        store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
         assertThat(Files.mismatch(in.resolve("app/data5-large"), original.resolve("data5-large")))
                 .isEqualTo(-1);

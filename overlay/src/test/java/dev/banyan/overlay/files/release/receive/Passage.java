@@ -1,6 +1,7 @@
 package dev.banyan.overlay.files.release.receive;
 
 import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
 import dev.banyan.overlay.engine.bulk.disk.Destination;
 import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
@@ -140,7 +141,7 @@ public final class Passage {
         for (int index : chunks(1)) {
             bring(index, store);
         }
-        store.finish(header.metadata(), CommitListener.NONE);
+        store.finish(header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
     }
 }

@@ -3,6 +3,7 @@ package dev.banyan.overlay.files.release.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
 import dev.banyan.overlay.engine.bulk.disk.Destination;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
@@ -115,7 +116,7 @@ class VersionActivatorTest {
             for (int chunk : seed == 0 ? passage.chunks(0).stream().sorted().toList() : passage.chunks(seed)) {
                 passage.bring(chunk, store);
             }
-            store.finish(passage.header.metadata(), CommitListener.NONE);
+            store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
             store.close();
             StoredVersion version = new Versions(member.resolve("app"), FileOpener.SYSTEM).get(1);
             assertThat(Integrity.findDamage(version, FileOpener.SYSTEM)).isEmpty();

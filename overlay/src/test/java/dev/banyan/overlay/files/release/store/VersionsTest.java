@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.banyan.overlay.base.platform.FileStatus;
 import dev.banyan.overlay.base.platform.RawNames;
 import dev.banyan.overlay.base.platform.UnixAttributes;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.CommitListener;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
@@ -307,11 +309,12 @@ class VersionsTest {
 
     @Test
     void aFileDoesNotTakeTheNameOfADirectoryThatCameMeanwhile() throws IOException {
-        IncomingFile file = IncomingFile.open(in, "app", "transfer", 1, FileOpener.SYSTEM);
+        IncomingFile file =
+                IncomingFile.open(in, "app", "transfer", 1, 1, FileOpener.SYSTEM, DiskBudget.withoutLimits());
         file.write(0, Unpooled.wrappedBuffer(new byte[1]));
         send(1, 0);
 
-        assertThatThrownBy(() -> file.finish(FileMetadata.UNKNOWN, CommitListener.NONE))
+        assertThatThrownBy(() -> file.finish(FileMetadata.UNKNOWN, CommitListener.NONE, CommitGuard.ALWAYS))
                 .hasMessageContaining("a directory was received under this name");
         file.discard();
         assertThat(in.resolve("app").resolve("file")).hasContent("version 1");
@@ -341,7 +344,7 @@ class VersionsTest {
             passage.bring(index, store);
         }
         passage.bring(0, store);
-        store.finish(passage.header.metadata(), CommitListener.NONE);
+        store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS);
         store.close();
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(app));
@@ -359,7 +362,7 @@ class VersionsTest {
             Files.delete(all.filter(path -> path.endsWith("file")).findFirst().orElseThrow());
         }
 
-        assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.NONE))
+        assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.NONE, CommitGuard.ALWAYS))
                 .hasMessageContaining("was removed by another program");
         store.discard();
         assertThat(in.resolve("app")).doesNotExist();
