@@ -178,12 +178,15 @@ class ImagePushProcessTest {
                     assertThat(at(pusher, "image", "status", "shop:1").out()).contains("1 offline: n4"));
             assertThat(at(pusher, push).succeeds().out()).contains("1 offline: n4");
             assertThat(at(pusher, "tree").out()).containsPattern("unreachable since .*: n4");
+            // Until its removal from the group, a plan lists the member as an offline target.
+            String file = Files.writeString(directory.resolve("app.txt"), "1").toString();
+            await().untilAsserted(() ->
+                    assertThat(at(pusher, "deploy", file, "--dry-run").err()).contains(note));
 
             pusher.signal("TERM");
             pusher.exitCode();
             pusher.start().awaitTreeOf(3);
 
-            String file = Files.writeString(directory.resolve("app.txt"), "1").toString();
             assertThat(at(pusher, push).succeeds().out()).contains("1 offline: n4");
             for (String[] command : List.of(
                     new String[] {"send", file, "--name", "copy.txt", "--allow-unreachable"},
