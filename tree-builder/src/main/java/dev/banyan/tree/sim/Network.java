@@ -81,7 +81,8 @@ final class Network {
         if (jitterNanos == 0) {
             return arrival;
         }
-        return lastArrivalNanos.merge(((long) from << 32) | to, arrival + jitter(), Math::max);
+        // Unique like a shift by 32 bits, whose keys would have few distinct hash codes.
+        return lastArrivalNanos.merge(from * 0x9E3779B9L + to, arrival + jitter(), Math::max);
     }
 
     /** Returns the arrival time of a link message. The caller must keep it from overtaking earlier ones. */
