@@ -8,7 +8,7 @@ import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.DeploymentReport.Member;
 import dev.banyan.server.admin.json.GenerationLine;
-import dev.banyan.server.cli.text.Columns;
+import dev.banyan.server.cli.text.Fields;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.cli.text.Table;
@@ -123,46 +123,45 @@ final class DeploymentText {
 
     static List<String> details(DeploymentReport report) {
         GenerationLine generation = report.generation();
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("name", report.name()));
-        rows.add(List.of("environment", report.environment()));
-        rows.add(List.of(
+        Fields fields = new Fields();
+        fields.add("name", report.name());
+        fields.add("environment", report.environment());
+        fields.add(
                 "state",
                 report.reason().startsWith(displayName(generation.state()))
                         ? report.reason()
-                        : displayName(generation.state()) + (report.reason().isEmpty() ? "" : ": " + report.reason())));
-        rows.add(List.of(
+                        : displayName(generation.state()) + (report.reason().isEmpty() ? "" : ": " + report.reason()));
+        fields.add(
                 "version",
                 shortVersion(report.desiredVersion())
                         + (generation.stableVersion().isEmpty()
                                         || shortVersion(generation.stableVersion())
                                                 .equals(shortVersion(report.desiredVersion()))
                                 ? ""
-                                : " (stable: " + shortVersion(generation.stableVersion()) + ")")));
-        rows.add(List.of(
+                                : " (stable: " + shortVersion(generation.stableVersion()) + ")"));
+        fields.add(
                 "generation",
                 generation.number() + ": " + generation.action()
                         + (generation.action().equals("rollback") ? " to " : " of ")
                         + shortVersion(generation.version())
-                        + " by " + generation.author() + " at " + generation.created()));
+                        + " by " + generation.author() + " at " + generation.created());
         if (!report.driver().equals(generation.author())) {
-            rows.add(List.of("driver", report.driver() + ", which has taken over from " + generation.author()));
+            fields.add("driver", report.driver() + ", which has taken over from " + generation.author());
         }
-        rows.add(List.of("client", joinNonEmpty(generation.subject(), generation.job())));
-        rows.add(List.of("message", generation.message()));
-        rows.add(List.of("hooks", String.join(", ", report.hooks().keySet())));
-        report.images().forEach(image -> rows.add(List.of("image", image)));
-        SavingsText.of(report.savings()).ifPresent(text -> rows.add(List.of("transfer", text)));
-        rows.add(List.of("where", generation.selector()));
-        rows.add(List.of("waves", report.wave() == 0 ? "" : describeWaves(report)));
+        fields.add("client", joinNonEmpty(generation.subject(), generation.job()));
+        fields.add("message", generation.message());
+        fields.add("hooks", String.join(", ", report.hooks().keySet()));
+        report.images().forEach(image -> fields.add("image", image));
+        SavingsText.of(report.savings()).ifPresent(text -> fields.add("transfer", text));
+        fields.add("where", generation.selector());
+        fields.add("waves", report.wave() == 0 ? "" : describeWaves(report));
         report.conditions().forEach((state, count) -> {
             List<Member> members = report.members().stream()
                     .filter(member -> member.condition().equals(state))
                     .toList();
-            rows.add(List.of(state, count + (members.isEmpty() ? "" : ": " + formatNames(members))));
+            fields.add(state, count + (members.isEmpty() ? "" : ": " + formatNames(members)));
         });
-        rows.removeIf(row -> row.get(1).isEmpty());
-        List<String> lines = new ArrayList<>(Columns.lines(Columns.left(2), rows));
+        List<String> lines = new ArrayList<>(fields.lines());
         report.members().stream()
                 .filter(member -> !member.detail().isEmpty())
                 .limit(NOTE_LINES_MAX)

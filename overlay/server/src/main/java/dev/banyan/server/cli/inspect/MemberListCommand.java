@@ -160,9 +160,7 @@ public final class MemberListCommand implements Runnable {
                     member.address(),
                     Format.duration(Duration.ofSeconds(member.runsSeconds())),
                     roundTrip(member),
-                    member.labels().entrySet().stream()
-                            .map(label -> label.getKey() + "=" + label.getValue())
-                            .collect(Collectors.joining(" ")),
+                    labels(member),
                     versions.areMixed() ? Objects.requireNonNullElse(member.version(), "-") : ""));
         }
         console.print(table);
@@ -170,11 +168,11 @@ public final class MemberListCommand implements Runnable {
                 .forEach(console::print);
     }
 
-    private static String roleOf(MemberLine member) {
+    static String roleOf(MemberLine member) {
         return Objects.requireNonNullElse(member.role(), NodeRole.CORE.text());
     }
 
-    private static String reachability(MemberLine member) {
+    static String reachability(MemberLine member) {
         Reachability reachability = member.reachability();
         if (reachability == null) {
             return "-";
@@ -187,8 +185,14 @@ public final class MemberListCommand implements Runnable {
                 + (reachability.metered() ? ", metered" : "");
     }
 
-    private static String roundTrip(MemberLine member) {
+    static String roundTrip(MemberLine member) {
         Double millis = member.rttMillis();
         return millis == null ? "-" : (member.rttEstimated() ? "~" : "") + Format.millis(millis);
+    }
+
+    static String labels(MemberLine member) {
+        return member.labels().entrySet().stream()
+                .map(label -> label.getKey() + "=" + label.getValue())
+                .collect(Collectors.joining(" "));
     }
 }

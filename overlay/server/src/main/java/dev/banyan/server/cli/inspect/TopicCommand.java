@@ -16,14 +16,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan topic}: lists and purges topics. A store is a node that stores durable topics. */
+/** {@code banyan topic}: lists, inspects and purges topics. A store is a node that stores durable topics. */
 @Command(
         name = "topic",
         description = {
-            "List topics, and purge their stored messages.",
+            "List and inspect topics, and purge their stored messages.",
             "A topic exists while it is in use or stored, so it is neither created nor removed. 'banyan subscriber' manages the durable subscribers."
         },
-        footer = {"banyan topic list", "banyan topic purge orders.eu"})
+        footer = {"banyan topic list", "banyan topic status orders.eu", "banyan topic purge orders.eu"})
 public final class TopicCommand {
     private final Console console;
 
@@ -51,6 +51,32 @@ public final class TopicCommand {
             console.printJson(overview);
         } else {
             new TopicTables(console).printAll(overview.topics(), overview.durable());
+        }
+    }
+
+    @Command(
+            name = "status",
+            description = {
+                "Show one topic's use, stored copies and durable subscribers.",
+                "Shows the parts of 'banyan topic list' that concern the topic. The lag of a subscriber to a pattern covers all of its topics.",
+                "The exit code is 1 if the topic is not in use, and has neither a stored copy nor a durable subscriber of its own."
+            },
+            footer = {"banyan topic status orders.eu", "banyan topic status orders.eu --json"})
+    void status(
+            @Parameters(paramLabel = "TOPIC", description = "The name of the topic; not a pattern.") String topic,
+            @Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
+        AdminClient client = node.client();
+        TopicStatus status = TopicStatus.of(topic, client.knownTopics(), client.durableTopics());
+        TopicTables tables = new TopicTables(console);
+        if (!status.exists()) {
+            tables.noteIncomplete(status.durable());
+            throw new CommandFailedException("no topic named '" + topic + "' is in use or stored; 'banyan topic list"
+                    + node.asArguments() + "' lists the topics");
+        }
+        if (json) {
+            console.printJson(status);
+        } else {
+            tables.printStatus(status);
         }
     }
 

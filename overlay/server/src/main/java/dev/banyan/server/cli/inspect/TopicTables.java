@@ -7,6 +7,7 @@ import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Prints the tables of topics, stores and durable subscribers, separated by blank lines. Omits empty tables. */
 final class TopicTables {
@@ -30,9 +31,29 @@ final class TopicTables {
                         String.valueOf(topic.publishers()),
                         String.valueOf(topic.subscribers()),
                         String.valueOf(topic.messages())));
+        notePartial(topics);
+        printDurable(durable);
+        if (!hasPrinted) {
+            console.note("no topic is in use or stored");
+        }
+        noteIncomplete(durable);
+    }
+
+    void printStatus(TopicStatus status) {
+        status.lines().forEach(console::print);
+        hasPrinted = true;
+        notePartial(Stream.ofNullable(status.live()).toList());
+        printDurable(status.durable());
+        noteIncomplete(status.durable());
+    }
+
+    private void notePartial(List<TopicReport> topics) {
         if (!topics.stream().allMatch(TopicReport::wholeGroup)) {
             console.note("the root has not reported its topics, so the figures may cover only a part of the group");
         }
+    }
+
+    private void printDurable(DurableReport durable) {
         printIfNotEmpty(
                 new Table().name("store").name("patterns").name("state"),
                 durable.stores(),
@@ -47,10 +68,6 @@ final class TopicTables {
                 copy -> List.of(
                         copy.topic(), copy.node(), String.valueOf(copy.messages()), Format.bytes(copy.bytes())));
         printSubscribers(durable);
-        if (!hasPrinted) {
-            console.note("no topic is in use or stored");
-        }
-        noteIncomplete(durable);
     }
 
     void printSubscribers(DurableReport durable) {
