@@ -20,6 +20,7 @@ import dev.banyan.server.daemon.doctor.ReachabilityCheck;
 import dev.banyan.server.daemon.doctor.ServiceCheck;
 import dev.banyan.server.daemon.doctor.SignatureCheck;
 import dev.banyan.server.daemon.doctor.SiteCheck;
+import dev.banyan.server.daemon.doctor.UpgradeCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,13 +40,14 @@ import picocli.CommandLine.Option;
                     + " connectivity to the seed nodes. The node does not have to be running. If it is, notes"
                     + " report whether it is behind NAT, which of its traffic is relayed, and members that run different"
                     + " versions of Banyan.",
+            "Notes marked 'upgrade' name the changelog's upgrade steps that apply to the node's configuration.",
             "Run it on the node's machine as the node's user or root. The exit code is 1 if a problem is found."
         },
         footer = {"banyan doctor", "sudo -u banyan banyan doctor --node /etc/banyan/node.conf"})
 public final class DoctorCommand implements Callable<Integer>, CustomLogLevels {
     /** Checks that produce notes even on healthy nodes. They must not suppress the line "no problems found", which scripts look for. */
-    private static final Set<String> ROUTINE_CHECKS =
-            Set.of(CongestionCheck.NAME, PlatformCheck.NAME, ReachabilityCheck.NAME, SignatureCheck.ADVICE);
+    private static final Set<String> ROUTINE_CHECKS = Set.of(
+            CongestionCheck.NAME, PlatformCheck.NAME, ReachabilityCheck.NAME, SignatureCheck.ADVICE, UpgradeCheck.NAME);
 
     private final Console console;
 
@@ -107,6 +109,7 @@ public final class DoctorCommand implements Callable<Integer>, CustomLogLevels {
                 Stream.of(
                                 ServiceCheck.examine(node.file(), settings),
                                 Doctor.examine(settings, nodeStatus),
+                                UpgradeCheck.examine(settings),
                                 nodeStatus
                                         .filter(status -> status.place().attached())
                                         .map(this::examineMembers)

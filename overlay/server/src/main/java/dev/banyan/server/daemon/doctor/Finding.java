@@ -5,7 +5,7 @@ package dev.banyan.server.daemon.doctor;
  *
  * @param check the name of the check: configuration, host, port, directory, disk, files, congestion, platform, mirror,
  *     ownership, service, deployment, store, identity, certificate, signatures, security, issuer, clock, seeds, sites,
- *     reachability, relay, versions or node
+ *     reachability, relay, versions, upgrade or node
  * @param problem true if the node, or one of its features, does not work as it should; false for a warning
  * @param text one line that states what is wrong, the offending value, and what to do about it
  */

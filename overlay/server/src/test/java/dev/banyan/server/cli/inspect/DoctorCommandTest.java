@@ -30,4 +30,13 @@ class DoctorCommandTest extends AdminCommandTest {
                         "{\"running\":false,\"findings\":[{\"check\":\"node\",\"problem\":true,\"text\":\"the node at ")
                 .contains("it is starting");
     }
+
+    @Test
+    void namesTheUpgradeStepsOfTheConfiguration() throws IOException {
+        admin.configure("topic.durable = [orders]");
+
+        run("doctor");
+
+        assertThat(recorded.out()).contains("note upgrade: since 0.4.0, the store has no default limits");
+    }
 }
