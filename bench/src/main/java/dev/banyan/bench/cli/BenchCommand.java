@@ -42,8 +42,8 @@ import dev.banyan.bench.live.repair.RepairBench;
 import dev.banyan.bench.live.repair.RepairOptions;
 import dev.banyan.bench.live.repair.RepairReport;
 import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Format;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -53,7 +53,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan bench}: connects the options of each benchmark with its measurement and its report. */
 @Command(
@@ -64,18 +63,12 @@ import picocli.CommandLine.Spec;
                     + " systems. Compare the ratios within one run; absolute results vary between runs and machines."
         },
         footer = {"banyan bench fanout", "banyan bench receive --json"})
-final class BenchCommand implements Runnable {
-    private final Console console;
+final class BenchCommand extends BaseCommand implements Runnable {
 
     @Mixin
     private final CommandSpec benchmarks = CommandSpec.create();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    BenchCommand(Console console) {
-        this.console = console;
+    BenchCommand() {
         CommandSpec distribute = addBenchmark(
                 benchmarks,
                 DistributeOptions.class,
@@ -113,8 +106,7 @@ final class BenchCommand implements Runnable {
                 FleetOptions.class,
                 (options, watcher) -> new FleetBench(options, watcher).run(),
                 BenchCommand::reportFleet);
-        new BenchmarkCommand<>(console, ChaosOptions.class, BenchCommand::runChaos, BenchCommand::reportChaos)
-                .addTo(benchmarks);
+        new BenchmarkCommand<>(ChaosOptions.class, BenchCommand::runChaos, BenchCommand::reportChaos).addTo(benchmarks);
         addBenchmark(benchmarks, RepairOptions.class, RepairBench::run, textReporter(RepairReport::lines));
         addBenchmark(
                 benchmarks,
@@ -134,7 +126,7 @@ final class BenchCommand implements Runnable {
 
     private <O extends BenchOptions, R> CommandSpec addBenchmark(
             CommandSpec parent, Class<O> type, BiFunction<O, Watcher, R> measure, Reporter<O, R> reporter) {
-        return new BenchmarkCommand<>(console, type, (options, watcher, _) -> measure.apply(options, watcher), reporter)
+        return new BenchmarkCommand<>(type, (options, watcher, _) -> measure.apply(options, watcher), reporter)
                 .addTo(parent);
     }
 
@@ -142,9 +134,9 @@ final class BenchCommand implements Runnable {
         return (_, report, output) -> output.print(report, lines);
     }
 
-    private static void reportNetworks(NetworksOptions options, NetworksReport report, ReportOutput output) {
+    private static void reportNetworks(NetworksOptions options, NetworksReport report, ReportCommand output) {
         output.print(report, NetworksReport::lines);
-        ReportOutput.writeFile("--chart", options.chart(), () -> NetworksChart.svg(report));
+        ReportCommand.writeFile("--chart", options.chart(), () -> NetworksChart.svg(report));
         for (Tool tool : List.of(Tool.BANYAN, Tool.MIXED)) {
             NetworksReport.Overall overall = report.summary().get(tool.label());
             if (overall != null && overall.overCount() > 0) {
@@ -154,13 +146,13 @@ final class BenchCommand implements Runnable {
         }
     }
 
-    private static void reportNode(NodeBenchOptions options, NodeReport report, ReportOutput output) {
+    private static void reportNode(NodeBenchOptions options, NodeReport report, ReportCommand output) {
         output.print(report, printed -> printed.lines(options.threads()));
     }
 
-    private static void reportFleet(FleetOptions options, FleetReport report, ReportOutput output) {
+    private static void reportFleet(FleetOptions options, FleetReport report, ReportCommand output) {
         output.print(report, FleetReport::lines);
-        ReportOutput.writeFile("--html", options.html(), () -> FleetPlots.page(report, output.commandLine()));
+        ReportCommand.writeFile("--html", options.html(), () -> FleetPlots.page(report, output.commandLine()));
         if (!report.failures().isEmpty()) {
             throw new CommandFailedException(report.failures().stream()
                     .map(failure -> "the phase " + failure.phase() + " failed: " + failure.reason())
@@ -172,17 +164,17 @@ final class BenchCommand implements Runnable {
         return new ChaosBench(options, watcher).run(commandLine);
     }
 
-    private static void reportChaos(ChaosOptions options, ChaosBench.Outcome outcome, ReportOutput output) {
+    private static void reportChaos(ChaosOptions options, ChaosBench.Outcome outcome, ReportCommand output) {
         ChaosReport report = outcome.report();
         output.print(report, printed -> printed.lines(outcome.diagnosis()));
-        ReportOutput.writeFile("--html", options.html(), outcome::page);
+        ReportCommand.writeFile("--html", options.html(), outcome::page);
         if (!report.violations().isEmpty()) {
             throw new CommandFailedException("seed " + report.seed() + " " + report.verdict()
                     + (options.keep() ? "" : "; repeat the run with --keep for the logs and the whole history"));
         }
     }
 
-    private static void reportOverload(OverloadOptions options, OverloadReport report, ReportOutput output) {
+    private static void reportOverload(OverloadOptions options, OverloadReport report, ReportCommand output) {
         output.print(report, OverloadReport::lines);
         if (!report.survived()) {
             throw new CommandFailedException("the publisher's process ran out of memory");

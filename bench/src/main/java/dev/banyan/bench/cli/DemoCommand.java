@@ -8,20 +8,18 @@ import dev.banyan.bench.options.RecordOptions;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.LogLevel;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan demo}; {@link DemoOptions} declares its help and options. */
 @Command(name = "demo")
-final class DemoCommand implements Runnable {
-    private final Console console;
+final class DemoCommand extends BaseCommand implements Runnable {
     private final Function<OverlaySettings, Overlay> starter;
     private final RecordOptions<DemoOptions> recordOptions = new RecordOptions<>(DemoOptions.class);
 
@@ -29,17 +27,12 @@ final class DemoCommand implements Runnable {
     @SuppressWarnings("UnusedVariable") // picocli reads it
     private final CommandSpec optionsMixin = recordOptions.mixin();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    DemoCommand(Console console) {
-        this(console, Overlay::start);
+    DemoCommand() {
+        this(Overlay::start);
     }
 
     /** @param starter starts a node, as {@link Overlay#start} does */
-    DemoCommand(Console console, Function<OverlaySettings, Overlay> starter) {
-        this.console = console;
+    DemoCommand(Function<OverlaySettings, Overlay> starter) {
         this.starter = starter;
     }
 

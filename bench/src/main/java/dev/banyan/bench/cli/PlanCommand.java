@@ -3,7 +3,6 @@ package dev.banyan.bench.cli;
 import dev.banyan.bench.plan.ForestMetrics;
 import dev.banyan.bench.plan.ForestScenario;
 import dev.banyan.bench.simulate.SourceChoice;
-import dev.banyan.server.cli.Console;
 import dev.banyan.tree.forest.ForestSettings;
 import dev.banyan.tree.latency.LatencyMatrix;
 import dev.banyan.tree.latency.Topology;
@@ -34,11 +33,9 @@ import picocli.CommandLine.TypeConversionException;
             "# Replan after a tenth of the members have left",
             "banyan plan --rtt sites.csv --leave 10%%"
         })
-final class PlanCommand implements Runnable {
+final class PlanCommand extends ReportCommand implements Runnable {
     private static final int DEFAULT_MEMBERS = 100;
     private static final double SECOND_NANOS = 1e9;
-
-    private final Console console;
 
     @Option(
             names = "--members",
@@ -84,14 +81,6 @@ final class PlanCommand implements Runnable {
                     + " (default: ${DEFAULT-VALUE}).")
     private long seed;
 
-    @Mixin
-    private final ReportOutput output;
-
-    PlanCommand(Console console) {
-        this.console = console;
-        this.output = new ReportOutput(console);
-    }
-
     /** Parses a percentage as a fraction. */
     static final class PercentConverter implements ITypeConverter<Double> {
         private static final String PERCENT_SIGN = "%";
@@ -112,9 +101,9 @@ final class PlanCommand implements Runnable {
     @Override
     public void run() {
         long startNanos = System.nanoTime();
-        ForestMetrics metrics = output.validated(() -> scenario().run());
+        ForestMetrics metrics = validated(() -> scenario().run());
         console.note(String.format(Locale.ROOT, "planned in %.1f s", (System.nanoTime() - startNanos) / SECOND_NANOS));
-        output.print(metrics, PlanCommand::lines);
+        print(metrics, PlanCommand::lines);
     }
 
     private ForestScenario scenario() {

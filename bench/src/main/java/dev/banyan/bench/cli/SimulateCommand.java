@@ -11,7 +11,6 @@ import dev.banyan.bench.simulate.report.Comparison;
 import dev.banyan.bench.simulate.report.FlatMetrics;
 import dev.banyan.bench.simulate.report.HtmlReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Progress;
 import dev.banyan.tree.config.TextFile;
@@ -63,7 +62,7 @@ import picocli.CommandLine.Option;
             "# Compare the protocols at several sizes and plot the results",
             "banyan simulate --sweep 8..512 --html report.html"
         })
-final class SimulateCommand implements Runnable {
+final class SimulateCommand extends ReportCommand implements Runnable {
     /** The generated topologies. */
     enum TopologyKind {
         /** World cities, with delays derived from great-circle distances. */
@@ -91,8 +90,6 @@ final class SimulateCommand implements Runnable {
     private static final Duration DEFAULT_DURATION = Duration.ofSeconds(1000);
     private static final double SECOND_NANOS = 1e9;
     private static final int MEBI_SHIFT = 20;
-
-    private final Console console;
 
     @Option(
             names = "--protocol",
@@ -211,66 +208,57 @@ final class SimulateCommand implements Runnable {
                     + " --csv). Differences do not affect the exit code.")
     private @Nullable Path compareFile;
 
-    @Mixin
-    private final ReportOutput output;
-
-    SimulateCommand(Console console) {
-        this.console = console;
-        this.output = new ReportOutput(console);
-    }
-
     @Override
     public void run() {
         requireCompatibleOptions();
         if (sites != null) {
-            siteSimulation(sites).run(output);
+            siteSimulation(sites).run(this);
             return;
         }
         Optional<Comparison> comparison = Optional.ofNullable(compareFile).map(this::loadComparison);
         List<SimulationRun> runs = new ArrayList<>();
-        for (SimulationPlan plan : output.validated(this::plans)) {
+        for (SimulationPlan plan : validated(this::plans)) {
             runs.add(simulate(plan));
         }
         List<SimulationMetrics> metrics =
                 runs.stream().map(SimulationRun::figures).toList();
         print(metrics);
-        comparison.ifPresent(c -> c.lines(metrics).forEach(output.json() || csv ? console::note : console::print));
-        ReportOutput.writeFile("--html", htmlFile, () -> HtmlReport.of(runs, "./" + output.commandLine()));
+        comparison.ifPresent(c -> c.lines(metrics).forEach(json || csv ? console::note : console::print));
+        writeFile("--html", htmlFile, () -> HtmlReport.of(runs, "./" + commandLine()));
         runs.stream().flatMap(run -> run.violation().stream()).findFirst().ifPresent(why -> {
             throw new CommandFailedException(why);
         });
     }
 
     private SiteSimulation siteSimulation(String layout) {
-        output.spec().commandLine().getParseResult().matchedOptions().stream()
+        spec.commandLine().getParseResult().matchedOptions().stream()
                 .filter(option -> !option.inherited() && !SiteSimulation.ALLOWED_OPTIONS.contains(option.longestName()))
                 .findFirst()
                 .ifPresent(option -> {
-                    throw output.usageError(
-                            "--sites and " + option.longestName() + " cannot be combined; omit one of them");
+                    throw usageError("--sites and " + option.longestName() + " cannot be combined; omit one of them");
                 });
-        return output.validated(() -> new SiteSimulation(layout, plans().getFirst()));
+        return validated(() -> new SiteSimulation(layout, plans().getFirst()));
     }
 
     private void requireCompatibleOptions() {
         if (rtt.file().isPresent() && topology != TopologyKind.CITIES) {
-            throw output.usageError("--topology and --rtt cannot be combined; omit one of them");
+            throw usageError("--topology and --rtt cannot be combined; omit one of them");
         }
         if (routers != null && topology != TopologyKind.TRANSIT_STUB) {
-            throw output.usageError("--routers requires --topology transit-stub");
+            throw usageError("--routers requires --topology transit-stub");
         }
         if (sweep != null && members != null) {
-            throw output.usageError("--sweep and --members cannot be combined; omit one of them");
+            throw usageError("--sweep and --members cannot be combined; omit one of them");
         }
-        if (output.json() && csv) {
-            throw output.usageError("--json and --csv cannot be combined; omit one of them");
+        if (json && csv) {
+            throw usageError("--json and --csv cannot be combined; omit one of them");
         }
     }
 
     private void print(List<SimulationMetrics> metrics) {
         if (csv) {
             FlatMetrics.csv(metrics).forEach(console::print);
-        } else if (output.json()) {
+        } else if (json) {
             console.printJson(sweep == null ? metrics.getFirst() : Map.of("runs", metrics));
             metrics.stream()
                     .filter(f -> f.meanDelayToCompactTree() == null)
@@ -283,7 +271,7 @@ final class SimulateCommand implements Runnable {
     }
 
     private SimulationRun simulate(SimulationPlan plan) {
-        TreeScenario treeScenario = output.validated(() -> new TreeScenario(plan, world(plan)));
+        TreeScenario treeScenario = validated(() -> new TreeScenario(plan, world(plan)));
         long startNanos = System.nanoTime();
         String planDescription =
                 plan.members() + " members with " + plan.protocol().settingName();
@@ -361,8 +349,7 @@ final class SimulateCommand implements Runnable {
         try {
             return Comparison.withEarlier(TextFile.read(file, COMPARE_FILE_BYTES_MAX));
         } catch (IOException | IllegalArgumentException e) {
-            throw output.usageError(
-                    "--compare must be a file written with --json, was " + file + ": " + ReportOutput.reason(e));
+            throw usageError("--compare must be a file written with --json, was " + file + ": " + reason(e));
         }
     }
 }

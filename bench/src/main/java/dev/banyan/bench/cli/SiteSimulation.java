@@ -34,7 +34,7 @@ final class SiteSimulation {
     }
 
     /** @throws CommandFailedException if a member did not get the file */
-    void run(ReportOutput output) {
+    void run(ReportCommand output) {
         SiteScenario.Report report = scenario.run();
         output.print(report, SiteSimulation::lines);
         if (report.verified() < report.members() - 1) {

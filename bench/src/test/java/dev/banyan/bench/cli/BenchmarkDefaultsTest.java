@@ -2,7 +2,6 @@ package dev.banyan.bench.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.server.cli.RecordedConsole;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,9 +11,7 @@ class BenchmarkDefaultsTest {
     @ParameterizedTest
     @ValueSource(strings = {"distribute", "receive", "relay", "fanout", "node", "fleet", "repair", "overload"})
     void withoutOptionsABenchmarkEndsWithinFiveMinutes(String name) {
-        CommandLine bench = new CommandLine(
-                        new BenchCommand(RecordedConsole.piped().console()))
-                .setCaseInsensitiveEnumValuesAllowed(true);
+        CommandLine bench = new CommandLine(new BenchCommand()).setCaseInsensitiveEnumValuesAllowed(true);
         bench.parseArgs(name);
         BenchmarkCommand<?, ?> benchmark = bench.getSubcommands().get(name).getCommand();
 

@@ -148,7 +148,7 @@ class DemoCommandTest {
     private int run(RecordedConsole console, String... arguments) {
         CommandLine commandLine = Main.commandLine(console.console(), new Main());
         commandLine.getCommandSpec().removeSubcommand("demo");
-        commandLine.addSubcommand(new DemoCommand(console.console(), world::start));
+        commandLine.addSubcommand(new DemoCommand(world::start));
         List<String> all = new ArrayList<>(List.of("demo", "--file=" + file, "--dir=" + temporary.resolve("copies")));
         all.addAll(List.of(arguments));
         return commandLine.execute(all.toArray(String[]::new));

@@ -36,7 +36,7 @@ class DemoEndedFromOutsideTest {
             Console console = Console.ofProcess();
             CommandLine commandLine = Main.commandLine(console, new Main());
             commandLine.getCommandSpec().removeSubcommand("demo");
-            commandLine.addSubcommand(new DemoCommand(console, world::start));
+            commandLine.addSubcommand(new DemoCommand(world::start));
             System.exit(commandLine.execute(args));
         }
     }

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 /** Adds commands to {@link Main} from another module. Implementations are found with {@link java.util.ServiceLoader}. */
 public interface CommandProvider {
     /**
-     * Returns the commands, which the help lists under their own heading. A command class may declare a constructor that takes
-     * the {@link dev.banyan.server.cli.Console}.
+     * Returns the commands, which the help lists under their own heading. A command gets the console by extending
+     * {@link dev.banyan.server.cli.BaseCommand}.
      */
     CommandGroup commands();
 

@@ -1,7 +1,7 @@
 package dev.banyan.server;
 
 import dev.banyan.overlay.base.platform.WindowsArguments;
-import dev.banyan.server.cli.CommandFactory;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.CustomLogLevels;
 import dev.banyan.server.cli.ExitCode;
@@ -237,7 +237,7 @@ public final class Main implements Runnable {
 
     private static CommandLine commandLine(
             Console console, Main main, List<CommandGroup> groups, Predicate<String> needsOptions) {
-        CommandLine commandLine = new CommandLine(main, new CommandFactory(console));
+        CommandLine commandLine = new CommandLine(main);
         for (CommandGroup group : groups) {
             group.commands()
                     .forEach((name, type) ->
@@ -255,7 +255,7 @@ public final class Main implements Runnable {
                 .setErr(console.errWriter())
                 .setExecutionStrategy(parsed -> {
                     main.applyLogging(parsed);
-                    return new CommandLine.RunLast().execute(parsed);
+                    return BaseCommand.execute(parsed, console);
                 });
         return Failures.install(commandLine, console, main::showsStackTraces);
     }

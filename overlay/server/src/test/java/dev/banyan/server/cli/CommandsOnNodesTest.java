@@ -314,19 +314,18 @@ class CommandsOnNodesTest {
 
     private static int publish(TestConsole console, String stdin, String... arguments) {
         return console.run(
-                new PublishCommand(console.console(), new ByteArrayInputStream(stdin.getBytes(StandardCharsets.UTF_8))),
+                new PublishCommand(new ByteArrayInputStream(stdin.getBytes(StandardCharsets.UTF_8))),
                 with(arguments, "a"));
     }
 
     private int send(TestConsole console, String stdin, String... arguments) {
         return console.run(
-                new SendCommand(
-                        console.console(), new ByteArrayInputStream(stdin.getBytes(StandardCharsets.UTF_8)), signals),
+                new SendCommand(new ByteArrayInputStream(stdin.getBytes(StandardCharsets.UTF_8)), signals),
                 with(arguments, "a"));
     }
 
     private static int subscribe(TestConsole console, String... arguments) {
-        return console.run(new SubscribeCommand(console.console()), with(arguments, "b"));
+        return console.run(new SubscribeCommand(), with(arguments, "b"));
     }
 
     private static String[] with(String[] arguments, String node) {
@@ -384,8 +383,7 @@ class CommandsOnNodesTest {
         TestConsole writer = new TestConsole();
         CompletableFuture<Integer> writing = CompletableFuture.supplyAsync(
                 () -> writer.run(
-                        new PublishCommand(writer.console(), new EndlessLines()),
-                        with(new String[] {"news", "--ack", "all"}, "c")),
+                        new PublishCommand(new EndlessLines()), with(new String[] {"news", "--ack", "all"}, "c")),
                 THREADS);
         await().until(() -> writer.out().lines().count() > 1000);
 
@@ -400,13 +398,11 @@ class CommandsOnNodesTest {
         StandaloneNode leaving = start("d", "");
         TestConsole reader = new TestConsole();
         CompletableFuture<Integer> reading = CompletableFuture.supplyAsync(
-                () -> reader.run(
-                        new SubscribeCommand(reader.console()), with(new String[] {"news", "--count", "3"}, "d")),
-                THREADS);
+                () -> reader.run(new SubscribeCommand(), with(new String[] {"news", "--count", "3"}, "d")), THREADS);
         await().until(() -> reader.err().contains("subscribed to news"));
         TestConsole writer = new TestConsole();
         assertThat(writer.run(
-                        new PublishCommand(writer.console(), new ByteArrayInputStream(new byte[] {'x', '\n'})),
+                        new PublishCommand(new ByteArrayInputStream(new byte[] {'x', '\n'})),
                         with(new String[] {"news"}, "d")))
                 .as(writer.err())
                 .isEqualTo(ExitCode.OK);
@@ -474,8 +470,8 @@ class CommandsOnNodesTest {
                 server.uri("/slow").toString(), "-o", directory.resolve("slow").toString()
             };
             TestConsole getting = new TestConsole();
-            CompletableFuture<Integer> got = CompletableFuture.supplyAsync(
-                    () -> getting.run(new GetCommand(getting.console()), with(arguments, "a")), THREADS);
+            CompletableFuture<Integer> got =
+                    CompletableFuture.supplyAsync(() -> getting.run(new GetCommand(), with(arguments, "a")), THREADS);
             AdminClient client = new AdminClient(NodeAddress.find(config("a"), List.of()));
             Optional<TransferReport> fetch = await("some of it is there")
                     .until(
@@ -497,16 +493,14 @@ class CommandsOnNodesTest {
         try (WebServer server = new WebServer().file("/dist/lines", content, "\"1\"")) {
             String url = server.uri("/dist/lines").toString();
             TestConsole preloading = new TestConsole();
-            assertThat(preloading.run(new PreloadCommand(preloading.console()), with(new String[] {url}, "a")))
+            assertThat(preloading.run(new PreloadCommand(), with(new String[] {url}, "a")))
                     .as(preloading.err())
                     .isEqualTo(ExitCode.OK);
             assertThat(preloading.out()).startsWith("lines: 1 of 1 verified in ");
 
             Path file = directory.resolve("got");
             TestConsole getting = new TestConsole();
-            assertThat(getting.run(
-                            new GetCommand(getting.console()),
-                            with(new String[] {url, "-o", file.toString(), "--json"}, "b")))
+            assertThat(getting.run(new GetCommand(), with(new String[] {url, "-o", file.toString(), "--json"}, "b")))
                     .as(getting.err())
                     .isEqualTo(ExitCode.OK);
             assertThat(file).hasBinaryContent(content);
@@ -518,7 +512,7 @@ class CommandsOnNodesTest {
                 return tree.nodes().size() + tree.silent().size() == 2;
             });
             TestConsole toMore = new TestConsole();
-            assertThat(toMore.run(new PreloadCommand(toMore.console()), with(new String[] {url, "--to", "5"}, "a")))
+            assertThat(toMore.run(new PreloadCommand(), with(new String[] {url, "--to", "5"}, "a")))
                     .isEqualTo(ExitCode.FAILED);
             assertThat(toMore.err()).contains("5 were required");
         }
@@ -537,15 +531,13 @@ class CommandsOnNodesTest {
     void aClosedStdinIsNoEmptyFileAndNoMessage() {
         TestConsole sender = new TestConsole();
         assertThat(sender.run(
-                        new SendCommand(sender.console(), new ClosedStdin(), signals),
-                        with(new String[] {"-", "--name", "closed"}, "a")))
+                        new SendCommand(new ClosedStdin(), signals), with(new String[] {"-", "--name", "closed"}, "a")))
                 .isEqualTo(ExitCode.FAILED);
         assertThat(sender.err())
                 .hasLineCount(1)
                 .contains("the transfer failed: cannot read stdin (Bad file descriptor)");
         TestConsole writer = new TestConsole();
-        assertThat(writer.run(
-                        new PublishCommand(writer.console(), new ClosedStdin()), with(new String[] {"closed"}, "a")))
+        assertThat(writer.run(new PublishCommand(new ClosedStdin()), with(new String[] {"closed"}, "a")))
                 .isEqualTo(ExitCode.FAILED);
         assertThat(writer.err()).hasLineCount(1).contains("cannot read stdin (Bad file descriptor)");
     }

@@ -112,18 +112,24 @@ public final class TestConsole {
 
     /** Runs the command that the first argument names. @return the exit code */
     public int run(String... arguments) {
-        CommandLine commands = new CommandLine(new Commands(), new CommandFactory(console));
-        return run(commands, arguments);
+        CommandLine commands = new CommandLine(new Commands());
+        return run(commands, console, arguments);
     }
 
     /** Runs one command by itself. @return the exit code */
     public int run(Runnable command, String... arguments) {
-        return run(new CommandLine(command), arguments);
+        return run(console, command, arguments);
+    }
+
+    /** Runs one command that writes to another console; only its failure is kept here. @return the exit code */
+    public int run(Console commandConsole, Runnable command, String... arguments) {
+        return run(new CommandLine(command), commandConsole, arguments);
     }
 
     /** Ends as the real command line does. */
-    private int run(CommandLine commandLine, String... arguments) {
+    private int run(CommandLine commandLine, Console commandConsole, String... arguments) {
         return Failures.install(commandLine, console, () -> false)
+                .setExecutionStrategy(parsed -> BaseCommand.execute(parsed, commandConsole))
                 .setExpandAtFiles(false)
                 .setOut(console.outWriter())
                 .setErr(console.errWriter())

@@ -17,9 +17,8 @@ import dev.banyan.server.access.OidcTrust;
 import dev.banyan.server.access.RemoteCertificates;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Table;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
@@ -47,17 +46,8 @@ import picocli.CommandLine.Parameters;
             "Run these commands on the node with banyan.remote.port, as its user or as root. They take effect immediately, and do not need the node to be running."
         },
         footer = {"banyan access create ci --names 'shop*' --where role=web --can deploy,push", "banyan access log"})
-public final class AccessCommand {
+public final class AccessCommand extends AdminCommand {
     private static final String JSON_HELP = "Print the result as a JSON object.";
-
-    private final Console console;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    AccessCommand(Console console) {
-        this.console = console;
-    }
 
     @Command(
             name = "create",

@@ -1,13 +1,12 @@
 package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeployOptions;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.DeploymentClient;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.DirectoryArguments;
-import dev.banyan.server.cli.options.NodeOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -15,10 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan deploy}: declares the version that members should run, and follows its rollout. */
 @Command(
@@ -35,8 +32,7 @@ import picocli.CommandLine.Spec;
             "# Show the waves, without changing anything",
             "banyan deploy app.jar --batch 2 --dry-run"
         })
-public final class DeployCommand implements Runnable {
-    private final Console console;
+public final class DeployCommand extends AdminCommand implements Runnable {
 
     @Parameters(
             paramLabel = "FILE",
@@ -68,17 +64,6 @@ public final class DeployCommand implements Runnable {
 
     @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    DeployCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

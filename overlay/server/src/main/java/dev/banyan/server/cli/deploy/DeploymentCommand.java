@@ -8,11 +8,10 @@ import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.admin.request.RemoveDeploymentRequest;
 import dev.banyan.server.admin.request.ResumeRequest;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.DeploymentClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.WaitArguments;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +33,7 @@ import picocli.CommandLine.ScopeType;
         },
         footer = {"banyan deployment list", "banyan deployment status shop"},
         subcommands = PromoteCommand.class)
-public final class DeploymentCommand {
+public final class DeploymentCommand extends AdminCommand {
     private static final String EXIT_CODE_HELP =
             "With --verify or --repair, the exit code is 1 unless every target was verified and is intact and healthy.";
 
@@ -47,8 +46,6 @@ public final class DeploymentCommand {
             DeploymentStatus.MemberState.FETCHING,
             DeploymentStatus.MemberState.ACTIVATING);
 
-    private final Console console;
-
     @Option(
             names = "--environment",
             paramLabel = "ENV",
@@ -58,9 +55,6 @@ public final class DeploymentCommand {
 
     @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print the result as a JSON object.")
     private boolean json;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
 
     static final class CheckOptions {
         @Option(names = "--verify", description = "Have the members compare their files with the version ID.")
@@ -96,10 +90,6 @@ public final class DeploymentCommand {
         Optional<ProjectFile> project() {
             return projectLocator.find(givenName);
         }
-    }
-
-    DeploymentCommand(Console console) {
-        this.console = console;
     }
 
     AdminClient admin() {

@@ -2,17 +2,15 @@ package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DirectoryOptions;
-import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.DeploymentClient;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan deployment promote}: deploys the version of one environment to another. */
 @Command(
@@ -22,8 +20,7 @@ import picocli.CommandLine.Spec;
             "Members supply the tested bytes, so the build is not needed. Omitted options keep their last values in the target environment. To continue after canaries, use 'resume' instead."
         },
         footer = {"banyan deployment promote shop --from test --to live"})
-final class PromoteCommand implements Runnable {
-    private final Console console;
+final class PromoteCommand extends BaseCommand implements Runnable {
 
     @Mixin
     private final DeploymentCommand.NameArgument nameArgument = new DeploymentCommand.NameArgument();
@@ -54,17 +51,9 @@ final class PromoteCommand implements Runnable {
             description = "How many previous versions each member retains (default: the last value; at first, 1).")
     private @Nullable Integer keepVersions;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
     private DeploymentCommand parent;
-
-    PromoteCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

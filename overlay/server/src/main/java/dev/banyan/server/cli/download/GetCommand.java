@@ -6,12 +6,11 @@ import dev.banyan.overlay.files.fetch.origin.core.Credentials;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.UsageException;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.transfer.FileNames;
 import dev.banyan.server.cli.transfer.TransferMonitor;
@@ -37,10 +36,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan get}: downloads a URL through the group's shared cache. */
 @Command(
@@ -61,10 +58,9 @@ import picocli.CommandLine.Spec;
             "banyan get hf://acme/chat@v2 --exclude '*.bin' --output-dir chat",
             "banyan get https://example.org/app.tar -H \"Authorization: Bearer $TOKEN\""
         })
-public final class GetCommand implements Runnable {
+public final class GetCommand extends AdminCommand implements Runnable {
     private static final String STDOUT = "-";
 
-    private final Console console;
     private final OutputStream stdout;
     private final InputStream stdin;
     private final Map<String, String> environment;
@@ -115,13 +111,6 @@ public final class GetCommand implements Runnable {
     @Option(names = "--json", description = "Print the file's path, size and source as a JSON object.")
     private boolean json;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
     /**
      * The JSON result.
      *
@@ -134,15 +123,14 @@ public final class GetCommand implements Runnable {
     /** The JSON result for a Hugging Face repository. The counts include selected files that were already present. */
     record HubResult(String directory, String commit, int files, long bytes) {}
 
-    public GetCommand(Console console) {
+    public GetCommand() {
         // Not System.out, which swallows write errors.
-        this(console, System.in, new FileOutputStream(FileDescriptor.out), System.getenv());
+        this(System.in, new FileOutputStream(FileDescriptor.out), System.getenv());
     }
 
     /** Uses the given streams and environment instead of those of this process. */
-    GetCommand(Console console, InputStream stdin, OutputStream stdout, Map<String, String> environment) {
+    GetCommand(InputStream stdin, OutputStream stdout, Map<String, String> environment) {
         this.environment = environment;
-        this.console = console;
         this.stdin = stdin;
         this.stdout = stdout;
     }

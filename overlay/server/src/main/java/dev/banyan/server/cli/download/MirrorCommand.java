@@ -2,8 +2,8 @@ package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.files.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.setup.ClientSetup;
@@ -29,12 +29,7 @@ import picocli.CommandLine.Parameters;
                     + " banyan.mirror settings, then point the client at it."
         },
         footer = {"banyan mirror setup containerd"})
-public final class MirrorCommand {
-    private final Console console;
-
-    MirrorCommand(Console console) {
-        this.console = console;
-    }
+public final class MirrorCommand extends BaseCommand {
 
     @Command(
             name = "setup",

@@ -3,8 +3,7 @@ package dev.banyan.server.cli.download;
 import dev.banyan.overlay.files.fetch.cache.Pins;
 import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
@@ -28,17 +27,8 @@ import picocli.CommandLine.Parameters;
                     + " removed or replaced."
         },
         footer = {"banyan pin list", "banyan pin remove ghcr.io/team/app:1.2"})
-public final class PinCommand {
+public final class PinCommand extends AdminCommand {
     private static final int MEMBERS_SHOWN = 5;
-
-    private final Console console;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    PinCommand(Console console) {
-        this.console = console;
-    }
 
     @Command(
             name = "list",

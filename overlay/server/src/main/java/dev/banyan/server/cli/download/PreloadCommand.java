@@ -23,7 +23,7 @@ import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.StorageClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.options.WaitArguments;
 import dev.banyan.server.cli.text.Format;
@@ -50,10 +50,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan preload}: fills the caches of members before their clients need the content. */
 @Command(
@@ -77,7 +75,7 @@ import picocli.CommandLine.Spec;
             "banyan preload ghcr.io/team/app:1.2 --where role=web",
             "banyan preload ghcr.io/team/app:1.3 --pin app --platform all"
         })
-public final class PreloadCommand implements Runnable {
+public final class PreloadCommand extends AdminCommand implements Runnable {
     private static final String ALL = "all";
     private static final String TEMPORARY_PIN_SUFFIX = " (incoming)";
     private static final Pattern COUNT_PATTERN = Pattern.compile("[1-9][0-9]{0,8}");
@@ -87,7 +85,6 @@ public final class PreloadCommand implements Runnable {
     /** The command warns when pins take at least this share of a cache. */
     private static final int WARNING_PERCENT = 50;
 
-    private final Console console;
     private final Signals signals = new JvmSignals();
 
     @Parameters(
@@ -130,13 +127,6 @@ public final class PreloadCommand implements Runnable {
     @Option(names = "--json", description = "Print the final state as a JSON object, one for each part of an image.")
     private boolean json;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
     private final Lazy<SharingRules> sharing =
             new Lazy<>(() -> node.originSettings().http().sharing());
 
@@ -148,10 +138,6 @@ public final class PreloadCommand implements Runnable {
     private long startNanos;
     /** Whether a transfer has been requested. The first transfer starts even if the timeout has passed. */
     private volatile boolean hasStarted;
-
-    public PreloadCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

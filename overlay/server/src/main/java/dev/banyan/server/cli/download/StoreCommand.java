@@ -11,8 +11,7 @@ import dev.banyan.server.admin.json.StorageReport;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.StorageBodies.PruneRequest;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.cli.text.Table;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,11 +41,7 @@ import picocli.CommandLine.Parameters;
             "banyan store list",
             "banyan store remove https://example.org/model.bin"
         })
-public final class StoreCommand {
-    private final Console console;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
+public final class StoreCommand extends AdminCommand {
 
     /**
      * A cache entry in the JSON result.
@@ -56,10 +50,6 @@ public final class StoreCommand {
      * @param whole false if only part of the content is cached
      */
     record Entry(String name, String content, long bytes, boolean whole, long usedSecondsAgo) {}
-
-    StoreCommand(Console console) {
-        this.console = console;
-    }
 
     private ContentCache openCache() {
         return node.contentCache()

@@ -112,7 +112,7 @@ public final class CommandHelp {
     private List<Entry> options(Predicate<OptionSpec> filter) {
         return spec.options().stream()
                 .filter(option -> !option.hidden() && filter.test(option))
-                .sorted(Comparator.comparing(OptionSpec::inherited))
+                .sorted(Comparator.comparing(OptionSpec::inherited).thenComparing(OptionSpec::order))
                 .map(option -> entry(String.join(", ", option.names()) + valueSuffix(option), option))
                 .toList();
     }

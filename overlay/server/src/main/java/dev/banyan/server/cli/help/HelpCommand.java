@@ -1,14 +1,12 @@
 package dev.banyan.server.cli.help;
 
-import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.BaseCommand;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan help}: shows the overview, all commands, or the help of one command. */
 @Command(
@@ -18,22 +16,13 @@ import picocli.CommandLine.Spec;
             "Without arguments, shows the same overview as 'banyan --help'."
         },
         footer = {"banyan help --all", "banyan help deployment status"})
-public final class HelpCommand implements Runnable {
-    private final Console console;
+public final class HelpCommand extends BaseCommand implements Runnable {
 
     @Parameters(paramLabel = "COMMAND", description = "The command, and optionally its subcommand.")
     private List<String> words = List.of();
 
     @Option(names = "--all", description = "List all commands, including those that the overview omits.")
     private boolean all;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    HelpCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

@@ -7,9 +7,8 @@ import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.net.security.SecuritySettings;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.identity.ca.CaDirectory;
 import dev.banyan.server.identity.ca.CertificateAuthority;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan ca adopt}: makes a core node the issuer, which signs certificates with the cluster's existing CA. */
@@ -29,8 +27,7 @@ import picocli.CommandLine.Option;
             "Copies the CA's key into the node's state directory, and reserves the names that the CA has issued. No node is restarted. From then on, machines can join with tokens, and nodes renew this CA's certificates themselves."
         },
         footer = {"banyan ca adopt --directory /secure/ca"})
-public final class AdoptCommand implements Runnable {
-    private final Console console;
+public final class AdoptCommand extends AdminCommand implements Runnable {
 
     @Option(
             names = "--directory",
@@ -38,13 +35,6 @@ public final class AdoptCommand implements Runnable {
             defaultValue = "ca",
             description = "The directory of the CA (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of("");
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    AdoptCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

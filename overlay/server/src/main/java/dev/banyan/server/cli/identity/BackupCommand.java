@@ -3,8 +3,7 @@ package dev.banyan.server.cli.identity;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.identity.issuer.IssuerBackup;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code banyan ca backup}: saves the issuer's state, including the CA's key, to one file. */
@@ -24,20 +22,12 @@ import picocli.CommandLine.Parameters;
             "Saves the CA, tokens, enrolled names, revocations, deployments, and the node's identity and configuration. The node can keep running. Anyone who has the file can issue certificates, so encrypt it."
         },
         footer = {"banyan ca backup issuer.backup", "banyan ca backup - | gpg --symmetric --output issuer.gpg"})
-public final class BackupCommand implements Runnable {
-    private final Console console;
+public final class BackupCommand extends AdminCommand implements Runnable {
 
     @Parameters(
             paramLabel = "FILE",
             description = "The file to write, or '-' for stdout. Only a backup of the same issuer is replaced.")
     private Path file = Path.of("");
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    BackupCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

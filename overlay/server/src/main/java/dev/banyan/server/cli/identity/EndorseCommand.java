@@ -9,9 +9,8 @@ import dev.banyan.overlay.net.security.SecuritySettings;
 import dev.banyan.overlay.net.security.Signer;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.identity.ca.CaDirectory;
 import java.io.IOException;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -33,8 +31,7 @@ import picocli.CommandLine.Option;
             "Signs the deployments and revocations that a running node knows, so that new nodes accept them without the former CA. The CA's key is not copied. An issuer does this automatically."
         },
         footer = {"banyan ca endorse --directory ca2 --former ca/ca.pem"})
-public final class EndorseCommand implements Runnable {
-    private final Console console;
+public final class EndorseCommand extends AdminCommand implements Runnable {
 
     @Option(
             names = "--directory",
@@ -49,13 +46,6 @@ public final class EndorseCommand implements Runnable {
             required = true,
             description = "The certificate of the former CA. Only records that are valid under it are signed.")
     private Path formerCaFile = Path.of("");
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    EndorseCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

@@ -5,8 +5,8 @@ import dev.banyan.overlay.group.enrol.Declaration;
 import dev.banyan.overlay.group.enrol.EnrolResponse;
 import dev.banyan.overlay.group.enrol.LocalMachine;
 import dev.banyan.overlay.net.link.ListenSettings;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.identity.issuer.IssuerDirectory;
 import dev.banyan.server.identity.issuer.IssuerSettings;
@@ -33,8 +33,7 @@ import picocli.CommandLine.Option;
             "Creates a CA, the node's certificate and node.conf. The node is a core node and the issuer, which signs certificates for machines that present a join token. Repeating the command changes nothing, unless the machine has lost its address."
         },
         footer = {"banyan init", "banyan init --cluster shop --address 10.0.0.7 --label site=berlin"})
-public final class InitCommand implements Runnable {
-    private final Console console;
+public final class InitCommand extends BaseCommand implements Runnable {
 
     @Option(names = "--cluster", paramLabel = "NAME", description = "The cluster name (default: banyan).")
     private @Nullable String cluster;
@@ -56,10 +55,6 @@ public final class InitCommand implements Runnable {
 
     @Mixin
     private final SetupOptions options = new SetupOptions();
-
-    InitCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

@@ -10,6 +10,7 @@ import dev.banyan.overlay.net.link.ListenSettings;
 import dev.banyan.overlay.net.proxy.ProxySettings;
 import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
@@ -38,10 +39,8 @@ import picocli.CommandLine.Parameters;
             "Generates a key, obtains a certificate from the issuer, and writes node.conf. The key never leaves this machine. Repeating the command changes nothing, unless the certificate is no longer valid or the machine has lost its address."
         },
         footer = {"echo TOKEN | banyan join -", "banyan join --token-file token.txt --name web-1 --label role=web"})
-public final class JoinCommand implements Runnable {
+public final class JoinCommand extends BaseCommand implements Runnable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
-
-    private final Console console;
 
     @Parameters(
             paramLabel = "TOKEN",
@@ -70,10 +69,6 @@ public final class JoinCommand implements Runnable {
     @Mixin
     private final SetupOptions options = new SetupOptions();
 
-    JoinCommand(Console console) {
-        this.console = console;
-    }
-
     /** Whether the join obtained a new certificate, and the description of its route to the issuer. */
     private record Outcome(boolean obtainedCertificate, String route) {}
 
@@ -83,7 +78,8 @@ public final class JoinCommand implements Runnable {
      * @param overrides the node's {@code KEY=VALUE} settings, which may name its proxy
      */
     public static void joinFromEnvironment(Console console, Path config, List<String> overrides) {
-        JoinCommand join = new JoinCommand(console);
+        JoinCommand join = new JoinCommand();
+        join.setConsole(console);
         Section link = Section.at(
                 NodeConfig.load(overrides.stream()
                                 .filter(override -> override.strip().startsWith("banyan.link"))

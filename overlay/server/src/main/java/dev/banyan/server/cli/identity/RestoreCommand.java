@@ -4,8 +4,8 @@ import dev.banyan.overlay.net.link.Hosts;
 import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Stdin;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
@@ -24,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,8 +35,7 @@ import picocli.CommandLine.Parameters;
             "Verifies the backup, and writes the node's state. Also writes its configuration, unless that file is read-only or already describes the node. An existing issuer or identity is never replaced. Make sure that the former issuer cannot start again."
         },
         footer = {"banyan ca restore issuer.backup", "gpg --decrypt issuer.gpg | banyan ca restore -"})
-public final class RestoreCommand implements Runnable {
-    private final Console console;
+public final class RestoreCommand extends AdminCommand implements Runnable {
 
     @Parameters(paramLabel = "FILE", description = "The output of 'banyan ca backup', or '-' for stdin.")
     private Path file = Path.of("");
@@ -53,13 +51,6 @@ public final class RestoreCommand implements Runnable {
             description =
                     "Where to write node.conf and the node's state, as for 'banyan init' (default: the state directory that --node names, or else the backup's).")
     private @Nullable Path directory;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    RestoreCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

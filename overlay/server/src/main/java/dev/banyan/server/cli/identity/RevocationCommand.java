@@ -1,13 +1,11 @@
 package dev.banyan.server.cli.identity;
 
 import dev.banyan.server.admin.json.RevocationLine;
-import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Table;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan revocation}: lists the revocations that a node knows. */
@@ -15,15 +13,7 @@ import picocli.CommandLine.Option;
         name = "revocation",
         description = {"List the revoked nodes.", "'banyan revoke' creates a revocation. It cannot be removed."},
         footer = {"banyan revocation list"})
-public final class RevocationCommand {
-    private final Console console;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    RevocationCommand(Console console) {
-        this.console = console;
-    }
+public final class RevocationCommand extends AdminCommand {
 
     @Command(
             name = "list",

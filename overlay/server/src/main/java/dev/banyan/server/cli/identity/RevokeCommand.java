@@ -13,11 +13,10 @@ import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.admin.json.RevocationReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.identity.ca.CaDirectory;
@@ -38,7 +37,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,11 +54,9 @@ import picocli.CommandLine.Parameters;
             "banyan revoke web-7 --ca /secure/ca --export web-7.revocation",
             "banyan revoke --import web-7.revocation"
         })
-public final class RevokeCommand implements Runnable {
+public final class RevokeCommand extends AdminCommand implements Runnable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final int NAMES_SHOWN = 20;
-
-    private final Console console;
 
     @Parameters(paramLabel = "NAME", arity = "0..1", description = "The node to revoke.")
     private @Nullable String name;
@@ -99,13 +95,6 @@ public final class RevokeCommand implements Runnable {
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    RevokeCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

@@ -7,8 +7,7 @@ import dev.banyan.overlay.net.link.ListenSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.Ttl;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
@@ -41,14 +40,9 @@ import picocli.CommandLine.Parameters;
             "Run these commands on the issuer, as the user of its node or as root. They take effect immediately, and do not need the node to be running."
         },
         footer = {"banyan token create --ttl 1h --uses 500", "banyan token list"})
-public final class TokenCommand {
+public final class TokenCommand extends AdminCommand {
     private static final Pattern NAME_PATTERN = Pattern.compile("[A-Za-z0-9_.*-]{1,128}");
     private static final int WILDCARDS_MAX = 3;
-
-    private final Console console;
-
-    @Mixin
-    private final NodeOptions nodeOptions = new NodeOptions();
 
     /**
      * The description of a token, for JSON output and for a table row.
@@ -141,10 +135,6 @@ public final class TokenCommand {
         private boolean json;
     }
 
-    TokenCommand(Console console) {
-        this.console = console;
-    }
-
     @Command(
             name = "create",
             description = {
@@ -157,7 +147,7 @@ public final class TokenCommand {
                 "banyan token create --name build-1"
             })
     void create(@Mixin CreateOptions options) {
-        nodeOptions.refuseTokenOnlyUserIfNoConfig();
+        node.refuseTokenOnlyUserIfNoConfig();
         TokenEntry.Terms terms = terms(options);
         Duration lifetime = Ttl.parse(options.ttl, "30m or 7d");
         IssuerDirectory issuer = issuer();
@@ -214,7 +204,7 @@ public final class TokenCommand {
 
     private List<String> deployers(@Nullable List<String> given) {
         if (given == null) {
-            return NodeSettings.of(nodeOptions.settings().config()).deployers();
+            return NodeSettings.of(node.settings().config()).deployers();
         }
         List<String> names = given.stream().filter(name -> !name.isEmpty()).toList();
         SetupOptions.requireDeployerNames(names);
@@ -223,11 +213,10 @@ public final class TokenCommand {
 
     private List<String> addresses(List<String> given) {
         if (given.isEmpty()) {
-            ListenSettings link =
-                    ListenSettings.from(Section.at(nodeOptions.settings().config(), "banyan.link"));
+            ListenSettings link = ListenSettings.from(Section.at(node.settings().config(), "banyan.link"));
             return List.of(
                     link.port() + link.advertisedPort() == 0
-                            ? nodeOptions.client().status().dataAddress()
+                            ? node.client().status().dataAddress()
                             : link.advertisedAddress(link.port()));
         }
         try {
@@ -276,7 +265,7 @@ public final class TokenCommand {
         if (json) {
             console.printJson(Map.of("tokens", lines));
         } else if (lines.isEmpty()) {
-            console.note("no tokens; create one with 'banyan token create" + nodeOptions.asArguments() + "'");
+            console.note("no tokens; create one with 'banyan token create" + node.asArguments() + "'");
         } else {
             console.print(table);
         }
@@ -298,7 +287,7 @@ public final class TokenCommand {
                     : idOrToken.strip().toLowerCase(Locale.ROOT);
             if (!issuer().deleteToken(id)) {
                 throw new CommandFailedException("there is no token with the ID '" + id + "'; 'banyan token list"
-                        + nodeOptions.asArguments() + "' shows the IDs");
+                        + node.asArguments() + "' shows the IDs");
             }
             console.print("deleted token " + id);
         } catch (IOException | IllegalArgumentException e) {
@@ -307,7 +296,7 @@ public final class TokenCommand {
     }
 
     private IssuerDirectory issuer() {
-        Path state = nodeOptions.stateDirectory();
+        Path state = node.stateDirectory();
         IssuerDirectory issuer = IssuerDirectory.in(state);
         if (!issuer.exists()) {
             throw new CommandFailedException(

@@ -2,8 +2,8 @@ package dev.banyan.server.cli.image;
 
 import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.ImageClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.mirror.pushed.PushedName;
@@ -14,11 +14,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan image}: distributes container images to members without a registry, and manages them. */
 @Command(
@@ -29,16 +27,7 @@ import picocli.CommandLine.Spec;
         },
         subcommands = PushCommand.class,
         footer = {"banyan image push shop.tar --where role=web", "banyan image list"})
-public final class ImageCommand {
-    private final Console console;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    ImageCommand(Console console) {
-        this.console = console;
-    }
+public final class ImageCommand extends BaseCommand {
 
     @Command(
             name = "list",

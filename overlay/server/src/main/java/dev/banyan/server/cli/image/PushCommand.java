@@ -6,13 +6,12 @@ import dev.banyan.server.admin.image.PushProgress;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.ImageClient;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.LabelCheck;
-import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.options.WaitArguments;
 import dev.banyan.server.cli.text.Format;
@@ -27,10 +26,8 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan image push}: uploads images to the node, and waits until the members serve them. */
 @Command(
@@ -44,11 +41,9 @@ import picocli.CommandLine.Spec;
             "docker save shop:1.2 | banyan image push - --where role=web",
             "banyan image push ./oci-layout --tag shop:1.2 --tag shop:latest --keep 30"
         })
-final class PushCommand implements Runnable {
+final class PushCommand extends AdminCommand implements Runnable {
     private static final long POLL_MILLIS_MIN = 20;
     private static final long POLL_MILLIS_MAX = 250;
-
-    private final Console console;
 
     @Parameters(
             paramLabel = "FILE",
@@ -96,17 +91,6 @@ final class PushCommand implements Runnable {
 
     @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    PushCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

@@ -2,14 +2,12 @@ package dev.banyan.server.cli.inspect;
 
 import dev.banyan.overlay.base.platform.OperatingSystem;
 import dev.banyan.server.admin.json.ConsoleCode;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan console}: opens the node's web console. */
@@ -22,22 +20,13 @@ import picocli.CommandLine.Option;
             "The console shows what runs on each member, and the deployments, images, transfers, tree, topics and events. It can also control rollouts, change limits and send files."
         },
         footer = {"banyan console", "banyan console --read-only --no-browser"})
-public final class ConsoleCommand implements Runnable {
-
-    private final Console console;
+public final class ConsoleCommand extends AdminCommand implements Runnable {
 
     @Option(names = "--read-only", description = "Open a session that cannot change anything.")
     private boolean readOnly;
 
     @Option(names = "--no-browser", description = "Print the URL without opening a browser.")
     private boolean noBrowser;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    ConsoleCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

@@ -5,12 +5,11 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.CustomLogLevels;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.LogLevel;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.daemon.doctor.CongestionCheck;
 import dev.banyan.server.daemon.doctor.Doctor;
 import dev.banyan.server.daemon.doctor.Finding;
@@ -28,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan doctor}: diagnoses problems with a node. */
@@ -44,18 +42,13 @@ import picocli.CommandLine.Option;
             "Run it on the node's machine as the node's user or root. The exit code is 1 if a problem is found."
         },
         footer = {"banyan doctor", "sudo -u banyan banyan doctor --node /etc/banyan/node.conf"})
-public final class DoctorCommand implements Callable<Integer>, CustomLogLevels {
+public final class DoctorCommand extends AdminCommand implements Callable<Integer>, CustomLogLevels {
     /** Checks that produce notes even on healthy nodes. They must not suppress the line "no problems found", which scripts look for. */
     private static final Set<String> ROUTINE_CHECKS = Set.of(
             CongestionCheck.NAME, PlatformCheck.NAME, ReachabilityCheck.NAME, SignatureCheck.ADVICE, UpgradeCheck.NAME);
 
-    private final Console console;
-
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
 
     /**
      * The JSON result.
@@ -63,10 +56,6 @@ public final class DoctorCommand implements Callable<Integer>, CustomLogLevels {
      * @param running whether the node responded
      */
     record Report(boolean running, List<Finding> findings) {}
-
-    DoctorCommand(Console console) {
-        this.console = console;
-    }
 
     /** Disables logging, since the findings already explain the problems that libraries would log. */
     @Override

@@ -1,15 +1,13 @@
 package dev.banyan.server.cli.inspect;
 
 import dev.banyan.server.admin.json.JournalEntry;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.UsageException;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Wrapping;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan journal}: shows the node's event log. */
@@ -21,12 +19,10 @@ import picocli.CommandLine.Option;
                     + " first. Times are local, and include the date unless it is today."
         },
         footer = {"banyan journal", "banyan journal --limit 200 --json"})
-public final class JournalCommand implements Runnable {
+public final class JournalCommand extends AdminCommand implements Runnable {
     private static final int LIMIT_MAX = 1_000;
     /** Continuation lines are aligned after the time. */
     private static final int CONTINUATION_INDENT = "12:00:01.123 ".length();
-
-    private final Console console;
 
     @Option(
             names = "--limit",
@@ -37,13 +33,6 @@ public final class JournalCommand implements Runnable {
 
     @Option(names = "--json", description = "Print the result as a JSON array.")
     private boolean json;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    JournalCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

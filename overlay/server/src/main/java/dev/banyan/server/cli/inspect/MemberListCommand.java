@@ -6,10 +6,9 @@ import dev.banyan.overlay.base.text.Wildcards;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.LabelCheck;
-import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.RoleConverter;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.text.Format;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -51,8 +49,7 @@ import picocli.CommandLine.Parameters;
             "banyan member list 'web-*' --where stage=test",
             "banyan member list --role core --json"
         })
-public final class MemberListCommand implements Runnable {
-    private final Console console;
+public final class MemberListCommand extends AdminCommand implements Runnable {
 
     @Parameters(
             paramLabel = "NAME",
@@ -85,17 +82,10 @@ public final class MemberListCommand implements Runnable {
     @Option(names = "--json", description = "Print the result as a JSON array.")
     private boolean json;
 
-    @Mixin
-    private final NodeOptions nodeOptions = new NodeOptions();
-
-    MemberListCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public void run() {
         Optional<Selector> selector = TargetOptions.selector(where);
-        AdminClient client = nodeOptions.localOrRemoteClient(console);
+        AdminClient client = node.localOrRemoteClient(console);
         List<MemberLine> members = client.withRelays(client.members());
         selector.ifPresent(conditions -> LabelCheck.refuseInferredSites(conditions, members));
         List<MemberLine> matchingAnyVersion = members.stream()

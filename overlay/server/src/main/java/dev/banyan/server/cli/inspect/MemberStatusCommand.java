@@ -3,9 +3,8 @@ package dev.banyan.server.cli.inspect;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Fields;
 import dev.banyan.server.cli.text.Format;
 import java.time.Duration;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,8 +24,7 @@ import picocli.CommandLine.Parameters;
             "The exit code is 1 if the member is unknown, does not respond, or is not attached to the tree."
         },
         footer = {"banyan member status web-7", "banyan member status web-7 --json"})
-public final class MemberStatusCommand implements Runnable {
-    private final Console console;
+public final class MemberStatusCommand extends AdminCommand implements Runnable {
 
     @Parameters(paramLabel = "NAME", description = "The member's name.")
     private String name = "";
@@ -35,19 +32,12 @@ public final class MemberStatusCommand implements Runnable {
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
     /**
      * The JSON result.
      *
      * @param position null if the member did not respond, and on the remote port, which does not offer the tree
      */
     record Report(MemberLine member, TreeReport.@Nullable Node position) {}
-
-    MemberStatusCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

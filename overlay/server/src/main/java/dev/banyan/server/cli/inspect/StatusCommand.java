@@ -1,11 +1,9 @@
 package dev.banyan.server.cli.inspect;
 
 import dev.banyan.overlay.group.status.NodeStatus;
-import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Listing;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan status}: shows the status of a running node. */
@@ -16,18 +14,10 @@ import picocli.CommandLine.Option;
             "Also shows its addresses, certificate expiry, bandwidth limits, topics and transfers."
         },
         footer = {"banyan status", "banyan status --node conf/node-2.conf --json"})
-public final class StatusCommand implements Runnable {
-    private final Console console;
+public final class StatusCommand extends AdminCommand implements Runnable {
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    StatusCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

@@ -1,12 +1,10 @@
 package dev.banyan.server.cli.inspect;
 
 import dev.banyan.overlay.group.status.DurableReport;
-import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,15 +16,7 @@ import picocli.CommandLine.Parameters;
             "'banyan subscribe --durable NAME' creates a durable subscriber, whose position its node stores."
         },
         footer = {"banyan subscriber list", "banyan subscriber remove billing"})
-public final class SubscriberCommand {
-    private final Console console;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    SubscriberCommand(Console console) {
-        this.console = console;
-    }
+public final class SubscriberCommand extends AdminCommand {
 
     @Command(
             name = "list",

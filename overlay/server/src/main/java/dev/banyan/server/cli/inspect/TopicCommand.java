@@ -4,15 +4,13 @@ import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.server.admin.json.PurgeReport;
 import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,18 +22,10 @@ import picocli.CommandLine.Parameters;
             "A topic exists while it is in use or stored, so it is neither created nor removed. 'banyan subscriber' manages the durable subscribers."
         },
         footer = {"banyan topic list", "banyan topic status orders.eu", "banyan topic purge orders.eu"})
-public final class TopicCommand {
-    private final Console console;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
+public final class TopicCommand extends AdminCommand {
 
     /** The JSON result of {@code list}. */
     record Overview(List<TopicReport> topics, DurableReport durable) {}
-
-    TopicCommand(Console console) {
-        this.console = console;
-    }
 
     @Command(
             name = "list",

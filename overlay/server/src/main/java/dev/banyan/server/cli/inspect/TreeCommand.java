@@ -2,9 +2,8 @@ package dev.banyan.server.cli.inspect;
 
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.UsageException;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Listing;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +11,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,8 +25,7 @@ import picocli.CommandLine.Parameters;
             "A large group is summarized on stderr, and a terminal shows only as many levels as fit into 50 lines."
         },
         footer = {"banyan tree", "banyan tree --depth 2", "# The path to web-7, and its subtree", "banyan tree web-7"})
-public final class TreeCommand implements Runnable {
-    private final Console console;
+public final class TreeCommand extends AdminCommand implements Runnable {
 
     @Parameters(paramLabel = "MEMBER", arity = "0..1", description = "Show only the subtree of this member.")
     private @Nullable String member;
@@ -42,19 +39,12 @@ public final class TreeCommand implements Runnable {
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
-    @Mixin
-    private final NodeOptions nodeOptions = new NodeOptions();
-
-    TreeCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
     public void run() {
         if (depth != null && depth < 0) {
             throw new UsageException("--depth must be 0 or more, was " + depth);
         }
-        TreeReport report = nodeOptions.client().tree();
+        TreeReport report = node.client().tree();
         if (member != null && new TreeShape(report).node(member).isEmpty()) {
             throw new CommandFailedException(
                     report.silent().contains(member)

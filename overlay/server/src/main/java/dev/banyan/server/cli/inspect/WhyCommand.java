@@ -1,12 +1,10 @@
 package dev.banyan.server.cli.inspect;
 
 import dev.banyan.server.admin.json.WhyReport;
-import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,21 +19,13 @@ import picocli.CommandLine.Parameters;
                     + " the delay of the link to it. A candidate in another site costs at least 500 ms more."
         },
         footer = {"banyan why web-7"})
-public final class WhyCommand implements Runnable {
-    private final Console console;
+public final class WhyCommand extends AdminCommand implements Runnable {
 
     @Parameters(paramLabel = "NODE", description = "The member name.")
     private String member = "";
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    WhyCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

@@ -7,7 +7,6 @@ import dev.banyan.overlay.net.security.Certificates;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.control.StateDirectory;
-import dev.banyan.server.cli.CommandFactory;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.identity.InitCommand;
 import dev.banyan.server.identity.issuer.IssuerDirectory;
@@ -61,13 +60,15 @@ final class IssuerPod {
 
     private void createCluster() {
         // Discard the output of 'banyan init', whose advice does not apply to a pod.
-        CommandLine init = new CommandLine(InitCommand.class, new CommandFactory(Console.silent()));
-        init.parseArgs(
-                "--directory=" + pod.state().getParent(),
-                "--cluster=" + pod.cluster(),
-                "--name=" + pod.name(),
-                "--address=" + linkAddress());
-        init.<InitCommand>getCommand().run();
+        InitCommand init = new InitCommand();
+        init.setConsole(Console.silent());
+        new CommandLine(init)
+                .parseArgs(
+                        "--directory=" + pod.state().getParent(),
+                        "--cluster=" + pod.cluster(),
+                        "--name=" + pod.name(),
+                        "--address=" + linkAddress());
+        init.run();
         console.print("created the cluster " + pod.cluster());
     }
 

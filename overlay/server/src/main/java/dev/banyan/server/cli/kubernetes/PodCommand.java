@@ -8,6 +8,7 @@ import dev.banyan.overlay.group.enrol.Enrolment;
 import dev.banyan.overlay.group.enrol.JoinToken;
 import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Format;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code banyan node pod}: the steps of the Helm chart that need the Kubernetes API. Hidden, because only the chart of the same version calls it. */
 @Command(name = "pod", hidden = true, description = "Run a step of the Helm chart.")
-public final class PodCommand {
+public final class PodCommand extends BaseCommand {
     private static final Duration POLL_MIN = Duration.ofSeconds(1);
     private static final Duration POLL_MAX = Duration.ofSeconds(10);
 
@@ -42,15 +43,9 @@ public final class PodCommand {
     /** Limits the wait for the clean-up pods, so that a machine that is down does not block the uninstallation. */
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(1);
 
-    private final Console console;
-
     private interface Step {
         /** Returns the reason to wait; empty once the step is complete. */
         Optional<String> attempt() throws IOException;
-    }
-
-    PodCommand(Console console) {
-        this.console = console;
     }
 
     @Command(name = "prepare", hidden = true, description = "Obtain the pod's site and certificate.")

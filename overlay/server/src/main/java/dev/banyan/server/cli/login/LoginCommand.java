@@ -1,8 +1,8 @@
 package dev.banyan.server.cli.login;
 
 import dev.banyan.server.access.AccessToken;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.client.RemoteNode;
 import dev.banyan.server.cli.client.StoredLogin;
@@ -25,10 +25,9 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"banyan login < token.txt", "banyan login --print | docker login deploy-1:7443 -u ci --password-stdin"
         })
-public final class LoginCommand implements Runnable {
+public final class LoginCommand extends BaseCommand implements Runnable {
     private static final int TOKEN_BYTES_MAX = 64 * 1024;
 
-    private final Console console;
     private final InputStream stdin;
 
     @Option(
@@ -41,13 +40,12 @@ public final class LoginCommand implements Runnable {
     @Parameters(hidden = true)
     private List<String> arguments = List.of();
 
-    LoginCommand(Console console) {
-        this(console, System.in);
+    LoginCommand() {
+        this(System.in);
     }
 
     /** Creates a command that reads the given stream instead of this process's stdin. */
-    public LoginCommand(Console console, InputStream stdin) {
-        this.console = console;
+    public LoginCommand(InputStream stdin) {
         this.stdin = new Stdin(stdin);
     }
 

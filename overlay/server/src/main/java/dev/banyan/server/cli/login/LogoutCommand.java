@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.login;
 
-import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.client.StoredLogin;
 import picocli.CommandLine.Command;
 
@@ -12,12 +12,7 @@ import picocli.CommandLine.Command;
             "Copies of the token remain valid until 'banyan access remove' ends its grant on the node."
         },
         footer = {"banyan logout"})
-public final class LogoutCommand implements Runnable {
-    private final Console console;
-
-    LogoutCommand(Console console) {
-        this.console = console;
-    }
+public final class LogoutCommand extends BaseCommand implements Runnable {
 
     @Override
     public void run() {

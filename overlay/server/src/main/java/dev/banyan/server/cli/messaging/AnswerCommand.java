@@ -3,12 +3,11 @@ package dev.banyan.server.cli.messaging;
 import dev.banyan.overlay.base.platform.Programs;
 import dev.banyan.server.admin.json.QuestionLine;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.client.LineStream;
 import dev.banyan.server.cli.client.QueryClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -40,11 +38,9 @@ import picocli.CommandLine.Parameters;
             "banyan answer restart --from 'ops-*' -- systemctl restart app",
             "banyan answer free --within 2s -- sh -c 'df -h /var | tail -1'"
         })
-public final class AnswerCommand implements Runnable {
+public final class AnswerCommand extends AdminCommand implements Runnable {
     /** Bounds what is read from the program. The node also enforces {@code banyan.state.value-limit}. */
     private static final int RESPONSE_BYTES_MAX = 32 * 1024;
-
-    private final Console console;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The query topic.")
     private String topic = "";
@@ -73,13 +69,6 @@ public final class AnswerCommand implements Runnable {
                     + " 'ops-*', separated by commas; '*' for all members. Default: this node and its deployers, or all"
                     + " members if it has no certificates, or has your own and no banyan.deploy.from.")
     private List<String> permittedAskers = List.of();
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    AnswerCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

@@ -2,10 +2,9 @@ package dev.banyan.server.cli.messaging;
 
 import dev.banyan.server.admin.json.AnswersReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Listing;
@@ -36,11 +35,9 @@ import picocli.CommandLine.Parameters;
             "With more than 50 members, a summary comes first on stderr, and a terminal shows equal responses only once."
         },
         footer = {"banyan ask uptime", "banyan ask version nginx --where role=web --timeout 30s"})
-public final class AskCommand implements Runnable {
+public final class AskCommand extends AdminCommand implements Runnable {
     /** The maximum number of members that are named for each distinct response. */
     private static final int EXAMPLES_MAX = 3;
-
-    private final Console console;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The query topic.")
     private String topic = "";
@@ -75,13 +72,6 @@ public final class AskCommand implements Runnable {
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    AskCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

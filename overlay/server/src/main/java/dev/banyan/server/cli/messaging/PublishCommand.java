@@ -2,12 +2,11 @@ package dev.banyan.server.cli.messaging;
 
 import dev.banyan.server.admin.json.PublishReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.WebSocketUpload;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
@@ -41,8 +40,7 @@ import picocli.CommandLine.Parameters;
             "banyan publish config --file app.json --ack all --where role=web",
             "banyan publish orders.eu 'order 17' --ack stored --copies 2"
         })
-public final class PublishCommand implements Runnable {
-    private final Console console;
+public final class PublishCommand extends AdminCommand implements Runnable {
     private final InputStream stdin;
 
     /** The values of {@code --ack}. */
@@ -106,16 +104,12 @@ public final class PublishCommand implements Runnable {
     @Option(names = "--json", description = "With --ack all or stored, print one JSON object per message.")
     private boolean json;
 
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    PublishCommand(Console console) {
-        this(console, System.in);
+    PublishCommand() {
+        this(System.in);
     }
 
     /** Creates a command that reads the given stream instead of this process's stdin. */
-    public PublishCommand(Console console, InputStream stdin) {
-        this.console = console;
+    public PublishCommand(InputStream stdin) {
         this.stdin = new Stdin(stdin);
     }
 

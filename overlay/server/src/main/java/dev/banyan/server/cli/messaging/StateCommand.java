@@ -2,10 +2,9 @@ package dev.banyan.server.cli.messaging;
 
 import dev.banyan.server.admin.json.ValueLine;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.Stdin;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.cli.text.Table;
@@ -21,7 +20,6 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,18 +33,9 @@ import picocli.CommandLine.Parameters;
                     + " after it leaves."
         },
         footer = {"banyan state put load 0.42", "banyan state get load"})
-public final class StateCommand {
+public final class StateCommand extends AdminCommand {
     /** Bounds what is read from a file; the node enforces banyan.state.value-limit. */
     private static final int VALUE_BYTES_MAX = 1 << 20;
-
-    private final Console console;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    StateCommand(Console console) {
-        this.console = console;
-    }
 
     @Command(
             name = "list",

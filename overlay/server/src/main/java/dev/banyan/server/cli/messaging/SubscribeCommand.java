@@ -6,7 +6,6 @@ import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.server.admin.StartPositions;
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Signals;
@@ -15,7 +14,7 @@ import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.LineStream;
 import dev.banyan.server.cli.client.TopicClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -53,7 +51,7 @@ import picocli.CommandLine.Parameters;
             "banyan subscribe jobs --durable worker --exec ./run-job",
             "banyan subscribe 'orders.>' --pattern --durable billing"
         })
-public final class SubscribeCommand implements Runnable {
+public final class SubscribeCommand extends AdminCommand implements Runnable {
     private static final String NODE_LEAVING = "the subscription ended because the node is leaving its group";
     private static final long UNLIMITED_COUNT = Long.MAX_VALUE;
 
@@ -72,8 +70,6 @@ public final class SubscribeCommand implements Runnable {
     private static final Duration RETRY_MIN = Duration.ofMillis(250);
 
     private static final Duration RETRY_MAX = Duration.ofSeconds(4);
-
-    private final Console console;
 
     /** The policies for a slow subscriber. */
     enum Slow {
@@ -158,7 +154,7 @@ public final class SubscribeCommand implements Runnable {
     /** The number of messages still to print or to pass to --exec. */
     private long remaining;
 
-    private final PrintedEvents printed;
+    private final PrintedEvents printed = new PrintedEvents(() -> exec == null ? console.unreadBytes() : 0);
     private final SubscriptionStop stopSignal;
     private final Resumption resumption = new Resumption();
 
@@ -181,17 +177,12 @@ public final class SubscribeCommand implements Runnable {
 
     private boolean delayExplained;
 
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    public SubscribeCommand(Console console) {
-        this(console, new JvmSignals());
+    public SubscribeCommand() {
+        this(new JvmSignals());
     }
 
-    public SubscribeCommand(Console console, Signals signals) {
-        this.stopSignal = new SubscriptionStop(console, signals);
-        this.console = console;
-        this.printed = new PrintedEvents(() -> exec == null ? console.unreadBytes() : 0);
+    public SubscribeCommand(Signals signals) {
+        this.stopSignal = new SubscriptionStop(text -> console.error(text), signals);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.banyan.server.cli.messaging;
 
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.FirstSignal;
 import dev.banyan.server.cli.Signals;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 
 /**
  * Ends {@code subscribe} on a signal, after any running {@code --exec} command has finished and the position is saved.
@@ -18,15 +18,15 @@ final class SubscriptionStop {
     /** A signal to the process group can end the command of {@code --exec} up to this long before this process handles the signal. */
     private static final Duration SIGNAL_DELAY_MAX = Duration.ofMillis(500);
 
-    private final Console console;
+    private final Consumer<String> notices;
     private final Signals signals;
     private final ReentrantLock commandLock = new ReentrantLock();
     private final CountDownLatch signalled = new CountDownLatch(1);
     private volatile int exitCode;
     private volatile Runnable endAction = () -> {};
 
-    SubscriptionStop(Console console, Signals signals) {
-        this.console = console;
+    SubscriptionStop(Consumer<String> notices, Signals signals) {
+        this.notices = notices;
         this.signals = signals;
     }
 
@@ -44,7 +44,7 @@ final class SubscriptionStop {
         exitCode = ExitCode.ofSignal(number);
         signalled.countDown();
         if (commandLock.isLocked()) {
-            console.note("banyan: " + name + ": waiting for the command of --exec; a second signal stops immediately");
+            notices.accept(name + ": waiting for the command of --exec; a second signal stops immediately");
         }
         endAfterRunningCommand();
         signals.halt(exitCode);
@@ -55,7 +55,7 @@ final class SubscriptionStop {
         try {
             endAction.run();
         } catch (CommandFailedException e) {
-            console.note("banyan: warning: the position was not saved: " + e.getMessage());
+            notices.accept("warning: the position was not saved: " + e.getMessage());
         } finally {
             commandLock.unlock();
         }

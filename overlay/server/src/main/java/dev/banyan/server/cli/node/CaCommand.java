@@ -2,8 +2,8 @@ package dev.banyan.server.cli.node;
 
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.net.security.SecuritySettings;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.identity.AdoptCommand;
 import dev.banyan.server.cli.identity.BackupCommand;
 import dev.banyan.server.cli.identity.EndorseCommand;
@@ -33,14 +33,8 @@ import picocli.CommandLine.Parameters;
         },
         subcommands = {AdoptCommand.class, EndorseCommand.class, BackupCommand.class, RestoreCommand.class},
         footer = {"banyan ca init --cluster shop", "banyan ca issue web-1"})
-public final class CaCommand {
+public final class CaCommand extends BaseCommand {
     private static final String DEFAULT_DIRECTORY = "ca";
-
-    private final Console console;
-
-    CaCommand(Console console) {
-        this.console = console;
-    }
 
     @Command(
             name = "init",

@@ -1,10 +1,8 @@
 package dev.banyan.server.cli.node;
 
-import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.help.CompletionScript;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan completion}: prints a shell completion script. */
 @Command(
@@ -20,16 +18,7 @@ import picocli.CommandLine.Spec;
             "# Save the script for a startup file",
             "banyan completion >~/.banyan-completion"
         })
-public final class CompletionCommand implements Runnable {
-    private final Console console;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    CompletionCommand(Console console) {
-        this.console = console;
-    }
+public final class CompletionCommand extends BaseCommand implements Runnable {
 
     @Override
     public void run() {

@@ -1,16 +1,14 @@
 package dev.banyan.server.cli.node;
 
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.AdminClient;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan leave}: shuts down a node gracefully. */
@@ -22,10 +20,8 @@ import picocli.CommandLine.Option;
                     + " process exits. The command returns when the admin API no longer responds."
         },
         footer = {"banyan leave --timeout 2m"})
-public final class LeaveCommand implements Runnable {
+public final class LeaveCommand extends AdminCommand implements Runnable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-
-    private final Console console;
 
     @Option(
             names = "--timeout",
@@ -34,13 +30,6 @@ public final class LeaveCommand implements Runnable {
             converter = DurationConverter.class,
             description = "How long to wait, such as 90s or 2m (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    LeaveCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

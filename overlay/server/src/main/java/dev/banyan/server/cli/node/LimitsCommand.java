@@ -2,17 +2,15 @@ package dev.banyan.server.cli.node;
 
 import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.request.NodeBodies.LimitsRequest;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.inspect.LimitsText;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.LimitConverter;
-import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Wrapping;
 import dev.banyan.tree.config.BitRate;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan limits}: shows or sets a node's bandwidth limits. */
@@ -26,8 +24,7 @@ import picocli.CommandLine.Option;
                     + " limit one transfer on all nodes, use 'banyan transfer limit'."
         },
         footer = {"banyan limits", "banyan limits --up 400mbit --down none"})
-public final class LimitsCommand implements Runnable {
-    private final Console console;
+public final class LimitsCommand extends AdminCommand implements Runnable {
 
     @Option(
             names = "--up",
@@ -61,13 +58,6 @@ public final class LimitsCommand implements Runnable {
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    LimitsCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

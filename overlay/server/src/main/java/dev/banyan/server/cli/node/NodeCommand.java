@@ -5,8 +5,8 @@ import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.group.enrol.JoinToken;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.CustomLogLevels;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.JvmSignals;
@@ -56,11 +56,10 @@ import picocli.CommandLine.Option;
             "# Validate a configuration without starting the node",
             "banyan node --config /etc/banyan/node.conf --check"
         })
-public final class NodeCommand implements Runnable, CustomLogLevels {
+public final class NodeCommand extends BaseCommand implements Runnable, CustomLogLevels {
     /** How long after a signal a node may keep starting, in order to leave gracefully; then the process halts. */
     private static final Duration START_GRACE = Duration.ofSeconds(10);
 
-    private final Console console;
     private final NodeRunner runner;
     private final Signals signals;
     private final Executor afterStartGrace;
@@ -101,17 +100,15 @@ public final class NodeCommand implements Runnable, CustomLogLevels {
     @Option(names = "--check", description = "Validate the configuration and exit.")
     private boolean check;
 
-    NodeCommand(Console console) {
+    NodeCommand() {
         this(
-                console,
                 new StandaloneRunner(),
                 new JvmSignals(),
                 CompletableFuture.delayedExecutor(START_GRACE.toSeconds(), TimeUnit.SECONDS));
     }
 
     /** @param afterStartGrace runs a task after {@link #START_GRACE} */
-    NodeCommand(Console console, NodeRunner runner, Signals signals, Executor afterStartGrace) {
-        this.console = console;
+    NodeCommand(NodeRunner runner, Signals signals, Executor afterStartGrace) {
         this.runner = runner;
         this.signals = signals;
         this.afterStartGrace = afterStartGrace;

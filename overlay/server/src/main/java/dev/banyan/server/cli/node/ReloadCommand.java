@@ -1,12 +1,10 @@
 package dev.banyan.server.cli.node;
 
 import dev.banyan.server.admin.json.ReloadReport;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.inspect.StatusText;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan reload}: reloads a node's configuration and certificates. */
@@ -19,18 +17,10 @@ import picocli.CommandLine.Option;
                     + " invalid, nothing changes."
         },
         footer = {"banyan reload"})
-public final class ReloadCommand implements Runnable {
-    private final Console console;
+public final class ReloadCommand extends AdminCommand implements Runnable {
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    ReloadCommand(Console console) {
-        this.console = console;
-    }
 
     @Override
     public void run() {

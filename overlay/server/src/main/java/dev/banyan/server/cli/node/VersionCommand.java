@@ -2,7 +2,7 @@ package dev.banyan.server.cli.node;
 
 import dev.banyan.overlay.base.platform.OperatingSystem;
 import dev.banyan.overlay.group.status.BuildVersion;
-import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.BaseCommand;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -13,8 +13,7 @@ import picocli.CommandLine.Option;
         name = "version",
         description = {"Print the Banyan, Java and operating system versions.", "Include this output in bug reports."},
         footer = {"banyan version"})
-public final class VersionCommand implements Runnable, IVersionProvider {
-    private final Console console;
+public final class VersionCommand extends BaseCommand implements Runnable, IVersionProvider {
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
@@ -42,10 +41,6 @@ public final class VersionCommand implements Runnable, IVersionProvider {
         private static String property(String name) {
             return System.getProperty(name, "unknown");
         }
-    }
-
-    VersionCommand(Console console) {
-        this.console = console;
     }
 
     @Override

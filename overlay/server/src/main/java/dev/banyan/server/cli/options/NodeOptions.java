@@ -7,6 +7,7 @@ import dev.banyan.overlay.files.fetch.cache.ContentCache;
 import dev.banyan.overlay.files.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.access.AccessToken;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
@@ -38,6 +39,7 @@ public final class NodeOptions {
             paramLabel = "CONFIG",
             defaultValue = DEFAULT,
             scope = ScopeType.INHERIT,
+            order = BaseCommand.INHERITED_OPTION_ORDER,
             description = "The configuration file of the node to use. Relative paths in it are resolved"
                     + " against the working directory (default: ${DEFAULT-VALUE}).")
     private Path config = Path.of("");
@@ -46,6 +48,7 @@ public final class NodeOptions {
             names = "--set",
             paramLabel = "KEY=VALUE",
             scope = ScopeType.INHERIT,
+            order = BaseCommand.INHERITED_OPTION_ORDER,
             description =
                     "Override a setting of CONFIG. Pass the overrides that the node was started with." + " Repeatable.")
     private List<String> overrides = new ArrayList<>();

@@ -7,8 +7,8 @@ import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.Scratch;
 import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.LeaveOnSignal;
@@ -50,10 +50,9 @@ import picocli.CommandLine.Parameters;
             "banyan receive main --into . --edge-seed 10.0.0.7:7360 --host 10.0.0.20",
             "banyan receive main --into . --seed 127.0.0.1:7351 --file app.tar"
         })
-public final class ReceiveCommand implements Runnable {
+public final class ReceiveCommand extends BaseCommand implements Runnable {
     private static final int NAME_SUFFIX_BOUND = 0x10000;
 
-    private final Console console;
     private final Function<OverlaySettings, Overlay> starter;
     private final Signals signals;
     private final CompletableFuture<String> receivedSignal = new CompletableFuture<>();
@@ -118,13 +117,12 @@ public final class ReceiveCommand implements Runnable {
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
-    ReceiveCommand(Console console) {
-        this(console, Overlay::start, new JvmSignals());
+    ReceiveCommand() {
+        this(Overlay::start, new JvmSignals());
     }
 
     /** @param starter starts a node, as {@link Overlay#start} does */
-    ReceiveCommand(Console console, Function<OverlaySettings, Overlay> starter, Signals signals) {
-        this.console = console;
+    ReceiveCommand(Function<OverlaySettings, Overlay> starter, Signals signals) {
         this.starter = starter;
         this.signals = signals;
     }

@@ -3,8 +3,7 @@ package dev.banyan.server.cli.transfer;
 import dev.banyan.overlay.files.release.core.VersionId;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.ReleasesReport.Version;
-import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,22 +30,13 @@ import picocli.CommandLine.Parameters;
                     + " none, are listed on stderr."
         },
         footer = {"banyan release list", "banyan release list app --json"})
-public final class ReleaseListCommand implements Runnable {
-
-    private final Console console;
+public final class ReleaseListCommand extends AdminCommand implements Runnable {
 
     @Parameters(paramLabel = "NAME", arity = "0..1", description = "List only the versions of this directory.")
     private @Nullable String name;
 
     @Option(names = "--json", description = "Print every member's versions as a JSON object.")
     private boolean json;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    ReleaseListCommand(Console console) {
-        this.console = console;
-    }
 
     /** One version, with an entry for each member that has it. */
     private static final class Row {

@@ -1,14 +1,13 @@
 package dev.banyan.server.cli.transfer;
 
 import dev.banyan.overlay.SendOptions;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.deploy.RollbackArguments;
 import dev.banyan.server.cli.deploy.RolloutMonitor;
-import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.options.WaitArguments;
 import java.time.Duration;
@@ -16,10 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan rollback}: switches members to another version of a directory or deployment. */
 @Command(
@@ -37,8 +34,7 @@ import picocli.CommandLine.Spec;
             "banyan rollback shop --environment live --now",
             "banyan rollback app --version-id 3f2a9c1b --where role=web"
         })
-public final class RollbackCommand implements Runnable {
-    private final Console console;
+public final class RollbackCommand extends AdminCommand implements Runnable {
     private final Signals signals;
 
     @Parameters(
@@ -72,10 +68,6 @@ public final class RollbackCommand implements Runnable {
     @Mixin
     private final WaitArguments waitArguments = new WaitArguments();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
     @Option(
             names = "--allow-unreachable",
             description = "For a sent directory, do not count the members that were down before the rollback.")
@@ -84,15 +76,11 @@ public final class RollbackCommand implements Runnable {
     @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
 
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    RollbackCommand(Console console) {
-        this(console, new JvmSignals());
+    RollbackCommand() {
+        this(new JvmSignals());
     }
 
-    RollbackCommand(Console console, Signals signals) {
-        this.console = console;
+    RollbackCommand(Signals signals) {
         this.signals = signals;
     }
 

@@ -6,15 +6,14 @@ import dev.banyan.overlay.SendOptions.Allow;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.DirectoryArguments;
 import dev.banyan.server.cli.options.LimitConverter;
-import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.options.WaitArguments;
 import dev.banyan.server.cli.text.ShellWord;
@@ -31,10 +30,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan send}: sends a file, a directory or stdin through a running node. */
 @Command(
@@ -60,12 +57,11 @@ import picocli.CommandLine.Spec;
             "banyan send /srv/app --dry-run",
             "pg_dump shop | banyan send - --name shop.sql"
         })
-public final class SendCommand implements Runnable {
+public final class SendCommand extends AdminCommand implements Runnable {
     private static final String STDIN = "-";
     private static final Pattern URL =
             Pattern.compile("[a-zA-Z][a-zA-Z0-9+.-]*://[^/]*(/([^?#]*/)?(?<last>[^/?#]+)?.*)?");
 
-    private final Console console;
     private final Stdin stdin;
     private final Signals signals;
 
@@ -138,20 +134,12 @@ public final class SendCommand implements Runnable {
     @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    SendCommand(Console console) {
-        this(console, System.in, new JvmSignals());
+    SendCommand() {
+        this(System.in, new JvmSignals());
     }
 
     /** Creates a command that reads the given stream instead of this process's stdin. */
-    public SendCommand(Console console, InputStream stdin, Signals signals) {
-        this.console = console;
+    public SendCommand(InputStream stdin, Signals signals) {
         this.stdin = new Stdin(stdin);
         this.signals = signals;
     }

@@ -5,16 +5,14 @@ import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.TransferClient;
+import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.LimitConverter;
-import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Listing;
 import dev.banyan.tree.config.BitRate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,17 +24,8 @@ import picocli.CommandLine.Parameters;
             "Commands such as 'banyan send' and 'banyan preload' start transfers. With --detach, they print the transfer ID."
         },
         footer = {"banyan transfer list", "banyan transfer status node-1/1700000000000/3"})
-public final class TransferCommand {
+public final class TransferCommand extends AdminCommand {
     private static final String ID_DESCRIPTION = "The transfer ID, as listed by 'banyan transfer list'.";
-
-    private final Console console;
-
-    @Mixin
-    private final NodeOptions node = new NodeOptions();
-
-    TransferCommand(Console console) {
-        this.console = console;
-    }
 
     private TransferClient client() {
         return node.localOrRemoteClient(console).transfers();

@@ -722,7 +722,7 @@ class HttpTopicsTest {
         TestConsole console = new TestConsole();
         var exit = CompletableFuture.supplyAsync(
                 () -> console.run(
-                        new SubscribeCommand(console.console(), signals),
+                        new SubscribeCommand(signals),
                         "d." + name,
                         "--durable=" + name,
                         "--from=earliest",
@@ -874,7 +874,7 @@ class HttpTopicsTest {
                 OutputStream.nullOutputStream(),
                 new Console.TerminalFeatures(false, false, 80, false, StandardCharsets.UTF_8));
         new TestConsole()
-                .run(new SubscribeCommand(failing), "d.command", "--durable", "c", "--node", node.config.toString());
+                .run(failing, new SubscribeCommand(), "d.command", "--durable", "c", "--node", node.config.toString());
         assertThat(failing.outFailed()).isTrue();
 
         assertThat(node.run(ExitCode.OK, "subscribe d.command --durable c --count 2")
@@ -942,7 +942,8 @@ class HttpTopicsTest {
         var exit = CompletableFuture.supplyAsync(
                 () -> new TestConsole()
                         .run(
-                                new SubscribeCommand(console),
+                                console,
+                                new SubscribeCommand(),
                                 "d.blocked",
                                 "--durable=blocked",
                                 "--from=earliest",

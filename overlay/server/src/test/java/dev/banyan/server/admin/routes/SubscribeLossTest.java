@@ -95,14 +95,14 @@ class SubscribeLossTest {
         Console console =
                 new Console(paused, err, new Console.TerminalFeatures(false, false, 80, false, StandardCharsets.UTF_8));
         TestConsole reader = new TestConsole();
-        var exit = inBackground(() -> reader.run(new SubscribeCommand(console), "logs", "--node=" + node.config));
+        var exit = inBackground(() -> reader.run(console, new SubscribeCommand(), "logs", "--node=" + node.config));
         await().until(() -> err.toString(StandardCharsets.UTF_8).contains("subscribed"));
 
         // More than the socket buffers hold.
         byte[] lines = ("x".repeat(20_000) + "\n").repeat(2000).getBytes(StandardCharsets.UTF_8);
         TestConsole writer = new TestConsole();
-        int publishExit = writer.run(
-                new PublishCommand(writer.console(), new ByteArrayInputStream(lines)), "logs", "--node=" + node.config);
+        int publishExit =
+                writer.run(new PublishCommand(new ByteArrayInputStream(lines)), "logs", "--node=" + node.config);
         published.complete(true);
 
         assertThat(publishExit).isEqualTo(ExitCode.OK);

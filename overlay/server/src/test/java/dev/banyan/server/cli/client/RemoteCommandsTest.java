@@ -607,7 +607,9 @@ class RemoteCommandsTest {
     @Test
     void aLoginIsVerifiedStoredPrivatelyAndRemoved() throws IOException {
         byte[] typed = ("\uFEFF" + token + "\r\n").getBytes(StandardCharsets.UTF_16LE); // as PowerShell saves it
-        new LoginCommand(console(Map.of()).console(), new ByteArrayInputStream(typed)).run();
+        LoginCommand login = new LoginCommand(new ByteArrayInputStream(typed));
+        login.setConsole(console(Map.of()).console());
+        login.run();
         Path file = home.resolve(".config/banyan/login.json");
 
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));

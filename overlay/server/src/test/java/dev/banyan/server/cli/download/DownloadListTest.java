@@ -70,7 +70,6 @@ class DownloadListTest {
         all.addAll(List.of("-i", "-", "--output-dir", out("").toString(), "--node", directory + "/a.conf"));
         return console.run(
                 new GetCommand(
-                        console.console(),
                         new ByteArrayInputStream(list),
                         OutputStream.nullOutputStream(),
                         Map.of("HOME", directory.toString())),
@@ -231,8 +230,7 @@ class DownloadListTest {
     @Test
     void namesTheForgottenOption() throws IOException {
         Path list = Files.writeString(directory.resolve("urls.txt"), urls("~a"));
-        assertThat(console.run(new GetCommand(console.console()), list.toString()))
-                .isEqualTo(ExitCode.USAGE);
+        assertThat(console.run(new GetCommand(), list.toString())).isEqualTo(ExitCode.USAGE);
         assertThat(console.err()).contains("use -i " + list);
     }
 }

@@ -77,8 +77,7 @@ class GetCommandTest {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--node", config.toString()));
         return console.run(
-                new GetCommand(console.console(), System.in, stdout, Map.of("HOME", directory.toString())),
-                all.toArray(String[]::new));
+                new GetCommand(System.in, stdout, Map.of("HOME", directory.toString())), all.toArray(String[]::new));
     }
 
     private static String url() {

@@ -55,8 +55,7 @@ class HubDownloadTest {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--output-dir", out.toString(), "--node", directory + "/a.conf"));
         return console.run(
-                new GetCommand(console.console(), System.in, OutputStream.nullOutputStream(), environment),
-                all.toArray(String[]::new));
+                new GetCommand(System.in, OutputStream.nullOutputStream(), environment), all.toArray(String[]::new));
     }
 
     private Map<String, String> files() throws IOException {

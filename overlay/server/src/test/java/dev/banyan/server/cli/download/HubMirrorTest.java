@@ -74,8 +74,7 @@ class HubMirrorTest {
         Map<String, String> environment =
                 Map.of("HOME", directory.toString(), "HF_ENDPOINT", "http://127.0.0.1:" + port, "HF_TOKEN", token);
         return console.run(
-                new GetCommand(console.console(), System.in, OutputStream.nullOutputStream(), environment),
-                all.toArray(String[]::new));
+                new GetCommand(System.in, OutputStream.nullOutputStream(), environment), all.toArray(String[]::new));
     }
 
     private void getByUrl(MockHub from) {

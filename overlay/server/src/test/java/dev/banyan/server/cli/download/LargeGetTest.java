@@ -83,11 +83,7 @@ class LargeGetTest {
                 "--node",
                 config.toString()));
         return console.run(
-                new GetCommand(
-                        console.console(),
-                        System.in,
-                        OutputStream.nullOutputStream(),
-                        Map.of("HOME", directory.toString())),
+                new GetCommand(System.in, OutputStream.nullOutputStream(), Map.of("HOME", directory.toString())),
                 all.toArray(String[]::new));
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
@@ -169,7 +170,8 @@ class StateCommandTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console =
                 new Console(gone, err, new Console.TerminalFeatures(false, false, 80, false, StandardCharsets.UTF_8));
-        int exitCode = new CommandLine(new StateCommand(console))
+        int exitCode = new CommandLine(new StateCommand())
+                .setExecutionStrategy(parsed -> BaseCommand.execute(parsed, console))
                 .execute("watch", "unread", "--node", config("a").toString());
         assertThat(exitCode).isEqualTo(ExitCode.OK);
         assertThat(err.toString(StandardCharsets.UTF_8)).isEmpty();

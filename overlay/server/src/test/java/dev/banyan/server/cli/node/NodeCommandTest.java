@@ -194,7 +194,7 @@ class NodeCommandTest {
     @Test
     void tellsWhatHappensButOfPekkoOnlyWhatNeedsAttention() {
         try {
-            new NodeCommand(recorded.console(), runner, signals, late::add).applyLogging();
+            new NodeCommand(runner, signals, late::add).applyLogging();
 
             assertThat(level(org.slf4j.Logger.ROOT_LOGGER_NAME)).isEqualTo(Level.INFO);
             assertThat(level("org.apache.pekko.cluster.Cluster")).isEqualTo(Level.WARN);
@@ -208,7 +208,7 @@ class NodeCommandTest {
     }
 
     private int run(String... arguments) {
-        return recorded.run(new NodeCommand(recorded.console(), runner, signals, late::add), arguments);
+        return recorded.run(new NodeCommand(runner, signals, late::add), arguments);
     }
 
     /** The exit code of a command that has started its node. */

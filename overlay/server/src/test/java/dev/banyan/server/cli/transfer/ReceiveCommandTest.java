@@ -294,7 +294,7 @@ class ReceiveCommandTest {
     }
 
     private ReceiveCommand command() {
-        return new ReceiveCommand(recorded.console(), node::start, signals);
+        return new ReceiveCommand(node::start, signals);
     }
 
     private Path directory() {

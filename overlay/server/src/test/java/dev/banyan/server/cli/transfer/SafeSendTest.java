@@ -70,8 +70,7 @@ class SafeSendTest {
         words.addAll(List.of(options));
         TestConsole console = new TestConsole();
         int code = console.run(
-                new SendCommand(console.console(), new ByteArrayInputStream(input), new JvmSignals()),
-                words.toArray(String[]::new));
+                new SendCommand(new ByteArrayInputStream(input), new JvmSignals()), words.toArray(String[]::new));
         return new Run(code, console.out(), console.err());
     }
 

@@ -1,7 +1,7 @@
 package dev.banyan.bench.cli;
 
+import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -10,34 +10,14 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
-/** The picocli mixin of commands that print a report. It declares {@code --json}, prints the report, and creates usage errors. */
-final class ReportOutput {
-    private final Console console;
+/** A command that prints a report. It declares {@code --json}, prints the report, and creates usage errors. */
+abstract class ReportCommand extends BaseCommand {
 
-    @Option(names = "--json", description = "Print the results as one JSON object.")
-    private boolean json;
-
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    ReportOutput(Console console) {
-        this.console = console;
-    }
-
-    boolean json() {
-        return json;
-    }
-
-    /** Returns the command that has this mixin. */
-    CommandSpec spec() {
-        return spec;
-    }
+    @Option(names = "--json", order = INHERITED_OPTION_ORDER, description = "Print the results as one JSON object.")
+    boolean json;
 
     /** Prints the report: as JSON with {@code --json}, and otherwise as text. */
     <R> void print(R report, Function<R, List<String>> formatter) {
