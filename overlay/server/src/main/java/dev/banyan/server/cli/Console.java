@@ -253,7 +253,7 @@ public final class Console {
     }
 
     /** Writes a table to stdout, fitted to the terminal. */
-    public void print(Table table) {
+    public void print(Table<?> table) {
         table.lines(resultColumns()).forEach(this::print);
     }
 

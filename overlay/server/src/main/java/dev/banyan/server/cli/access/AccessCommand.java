@@ -90,7 +90,7 @@ public final class AccessCommand extends AdminCommand {
         console.print(token.encode());
         if (!quiet) {
             console.note("grant " + name + " can " + joined(report.can()) + " " + joined(report.names()) + " on "
-                    + describeMembers(report) + " through " + joined(settings.addresses())
+                    + describeMembers(grant) + " through " + joined(settings.addresses())
                     + (report.expires() == null ? ", and never expires" : " until " + report.expires()) + "; set "
                     + AccessToken.VARIABLE + " to the token above"
                     + (grant.oidc() == null ? "" : ", which contains no secret"));
@@ -160,33 +160,31 @@ public final class AccessCommand extends AdminCommand {
             console.printJson(Map.of(
                     "grants",
                     grants.stream().map(grant -> GrantReport.of(grant, null)).toList()));
-            return;
-        }
-        if (grants.isEmpty()) {
+        } else if (grants.isEmpty()) {
             console.note("no grants; create one with 'banyan access create" + node.asArguments() + "'");
-            return;
+        } else {
+            console.print(table(grants));
         }
-        Table table = new Table()
-                .text("GRANT", 0)
-                .text("CAN", 0)
-                .text("NAMES", 0)
-                .text("ENVIRONMENTS", 0)
-                .text("MEMBERS", 0)
-                .text("EXPIRES", 0)
-                .text("CREDENTIAL", 0);
-        for (Grant grant : grants) {
-            GrantReport report = GrantReport.of(grant, null);
-            OidcTrust oidc = grant.oidc();
-            table.row(List.of(
-                    grant.name(),
-                    joined(report.can()),
-                    joined(report.names()),
-                    joined(report.environments()),
-                    describeMembers(report),
-                    grant.isExpired(Instant.now()) ? "expired" : Objects.requireNonNullElse(report.expires(), "never"),
-                    oidc == null ? "secret" : oidc.issuer()));
-        }
-        console.print(table);
+    }
+
+    private static Table<Grant> table(List<Grant> grants) {
+        return new Table<>(grants)
+                .text("GRANT", 0, Grant::name)
+                .text("CAN", 0, grant -> joined(grant.permissions().verbs()))
+                .text("NAMES", 0, grant -> joined(grant.permissions().names()))
+                .text("ENVIRONMENTS", 0, grant -> joined(grant.permissions().environments()))
+                .text("MEMBERS", 0, AccessCommand::describeMembers)
+                .text("EXPIRES", 0, AccessCommand::describeExpiry)
+                .text(
+                        "CREDENTIAL",
+                        0,
+                        grant -> grant.oidc() == null ? "secret" : grant.oidc().issuer());
+    }
+
+    private static String describeExpiry(Grant grant) {
+        return grant.isExpired(Instant.now())
+                ? "expired"
+                : Objects.requireNonNullElse(GrantReport.of(grant, null).expires(), "never");
     }
 
     @Command(
@@ -317,8 +315,9 @@ public final class AccessCommand extends AdminCommand {
         }
     }
 
-    private static String describeMembers(GrantReport grant) {
-        return grant.selector().isEmpty() ? "all members" : grant.selector();
+    private static String describeMembers(Grant grant) {
+        String selector = grant.permissions().selector();
+        return selector.isEmpty() ? "all members" : selector;
     }
 
     private static String joined(List<?> values) {

@@ -98,27 +98,27 @@ final class DeploymentText {
                 + (tally(report).isEmpty() ? "" : "; " + tally(report));
     }
 
-    static Table table(List<DeploymentReport> reports) {
+    static Table<DeploymentReport> table(List<DeploymentReport> reports) {
         List<String> stateColumns = new ArrayList<>(List.of("current", "staged", "failed", "drifted", "offline"));
         if (reports.stream().anyMatch(report -> report.conditions().containsKey(DeploymentReport.UNHEALTHY))) {
             stateColumns.add(DeploymentReport.UNHEALTHY);
         }
-        Table table = new Table().name("name").text("version", 0).text("state", 0);
-        stateColumns.forEach(state -> table.number(state, 0));
-        table.number("other", 1).text("where", 2);
-        for (DeploymentReport report : reports) {
-            List<String> row = new ArrayList<>(List.of(
-                    title(report),
-                    shortVersion(report.desiredVersion()),
-                    displayName(report.generation().state())));
-            Map<String, Integer> counts = report.conditions();
-            stateColumns.forEach(state -> row.add(String.valueOf(Objects.requireNonNullElse(counts.remove(state), 0))));
-            int others = counts.values().stream().mapToInt(Integer::intValue).sum();
-            row.add(others == 0 ? "" : String.valueOf(others));
-            row.add(report.generation().selector());
-            table.row(row);
-        }
-        return table;
+        Table<DeploymentReport> table = new Table<>(reports)
+                .name("name", DeploymentText::title)
+                .text("version", 0, report -> shortVersion(report.desiredVersion()))
+                .text("state", 0, report -> displayName(report.generation().state()));
+        stateColumns.forEach(
+                state -> table.number(state, 0, report -> report.conditions().getOrDefault(state, 0)));
+        return table.number("other", 1, report -> countOthers(report, stateColumns))
+                .text("where", 2, report -> report.generation().selector());
+    }
+
+    private static String countOthers(DeploymentReport report, List<String> listedStates) {
+        int others = report.conditions().entrySet().stream()
+                .filter(count -> !listedStates.contains(count.getKey()))
+                .mapToInt(Map.Entry::getValue)
+                .sum();
+        return others == 0 ? "" : String.valueOf(others);
     }
 
     static List<String> details(DeploymentReport report) {
@@ -200,27 +200,16 @@ final class DeploymentText {
                 + (latestSizes.equals(List.of(1)) ? " member" : " members");
     }
 
-    static Table history(DeploymentHistory history) {
-        Table table = new Table()
-                .number("generation", 0)
-                .text("action", 0)
-                .text("version", 0)
-                .text("state", 0)
-                .name("by")
-                .text("created", 2)
-                .text("where", 1)
-                .text("message", 1);
-        history.generations()
-                .forEach(generation -> table.row(List.of(
-                        String.valueOf(generation.number()),
-                        generation.action(),
-                        shortVersion(generation.version()),
-                        displayName(generation.state()),
-                        Objects.requireNonNullElse(generation.subject(), generation.author()),
-                        generation.created(),
-                        generation.selector(),
-                        joinNonEmpty(generation.message(), generation.job()))));
-        return table;
+    static Table<GenerationLine> history(DeploymentHistory history) {
+        return new Table<>(history.generations())
+                .number("generation", 0, GenerationLine::number)
+                .text("action", 0, GenerationLine::action)
+                .text("version", 0, line -> shortVersion(line.version()))
+                .text("state", 0, line -> displayName(line.state()))
+                .name("by", line -> Objects.requireNonNullElse(line.subject(), line.author()))
+                .text("created", 2, GenerationLine::created)
+                .text("where", 1, GenerationLine::selector)
+                .text("message", 1, line -> joinNonEmpty(line.message(), line.job()));
     }
 
     static List<String> plan(DeploymentPlan plan) {

@@ -57,18 +57,12 @@ public final class PinCommand extends AdminCommand {
                         + " more pins; narrow the list with a prefix");
             }
         });
-        Table table = new Table()
-                .name("name")
-                .number("files", 1)
-                .number("size", 0)
-                .number("missing", 0)
-                .name("members");
-        holders.forEach((pin, members) -> table.row(List.of(
-                pin.name(),
-                String.valueOf(pin.files()),
-                Format.bytes(pin.bytes()),
-                pin.missingBytes() == 0 ? "" : Format.bytes(pin.missingBytes()),
-                Format.names(members, MEMBERS_SHOWN))));
+        Table<Pins.Summary> table = new Table<>(holders.keySet())
+                .name("name", Pins.Summary::name)
+                .number("files", 1, Pins.Summary::files)
+                .number("size", 0, pin -> Format.bytes(pin.bytes()))
+                .number("missing", 0, pin -> pin.missingBytes() == 0 ? "" : Format.bytes(pin.missingBytes()))
+                .name("members", pin -> Format.names(holders.getOrDefault(pin, List.of()), MEMBERS_SHOWN));
         console.printResult(
                 json, report, () -> (holders.isEmpty() ? List.of("no pins") : table.lines(console.resultColumns())));
         requireAllResponded(report.unsupported(), report.unreported());

@@ -32,30 +32,18 @@ final class StorageText {
 
     /** Formats a row per member, least free space first, then the group's totals per kind and name of content. */
     static List<String> of(SortedMap<String, StorageUsage> members, int width) {
-        Table table = new Table()
-                .name("member")
-                .number("used", 0)
-                .number("evictable", 1)
-                .number("free", 0)
-                .text("", 0);
-        members.entrySet().stream()
-                .sorted(Comparator.comparingLong(
-                        member -> leastFreeBytes(member.getValue()).orElse(Long.MAX_VALUE)))
-                .forEach(member -> {
-                    StorageUsage usage = member.getValue();
-                    table.row(List.of(
-                            member.getKey(),
-                            Format.bytes(usage.bytes()),
-                            Format.bytes(usage.entries().stream()
-                                    .mapToLong(StorageUsage.Entry::evictableBytes)
-                                    .sum()),
-                            leastFreeBytes(usage).stream()
-                                    .mapToObj(Format::bytes)
-                                    .findAny()
-                                    .orElse(""),
-                            usage.disks().stream().anyMatch(StorageText::isFull) ? "FULL" : ""));
-                });
-        List<String> lines = new ArrayList<>(table.lines(width));
+        record Row(String member, StorageUsage usage, OptionalLong freeBytes) {}
+        List<Row> rows = members.entrySet().stream()
+                .map(member -> new Row(member.getKey(), member.getValue(), leastFreeBytes(member.getValue())))
+                .sorted(Comparator.comparingLong(row -> row.freeBytes.orElse(Long.MAX_VALUE)))
+                .toList();
+        List<String> lines = new ArrayList<>(new Table<>(rows)
+                .name("member", Row::member)
+                .number("used", 0, row -> Format.bytes(row.usage.bytes()))
+                .number("evictable", 1, row -> Format.bytes(evictableBytes(row.usage)))
+                .number("free", 0, row -> row.freeBytes.isEmpty() ? "" : Format.bytes(row.freeBytes.getAsLong()))
+                .text("", 0, row -> row.usage.disks().stream().anyMatch(StorageText::isFull) ? "FULL" : "")
+                .lines(width));
         lines.add("");
         lines.addAll(entryTable(
                 StorageUsage.sum(members.values()).abbreviated(ENTRIES_MAX).entries(), width));
@@ -66,29 +54,34 @@ final class StorageText {
         return disk.freeBytes() < disk.reserveBytes();
     }
 
+    private static long evictableBytes(StorageUsage usage) {
+        return usage.entries().stream()
+                .mapToLong(StorageUsage.Entry::evictableBytes)
+                .sum();
+    }
+
     private static OptionalLong leastFreeBytes(StorageUsage usage) {
         return usage.disks().stream().mapToLong(StorageUsage.Disk::freeBytes).min();
     }
 
     private static List<String> entryTable(List<StorageUsage.Entry> entries, int width) {
-        Table table = new Table()
-                .text("kind", 0)
-                .name("name")
-                .number("items", 2)
-                .number("size", 0)
-                .number("evictable", 1);
-        entries.forEach(entry -> table.row(List.of(
-                entry.kind(),
-                entry.name().equals(StorageUsage.OTHERS) ? "(others)" : entry.name(),
-                String.valueOf(entry.count()),
-                Format.bytes(entry.bytes()),
-                entry.evictableBytes() == 0 ? "" : Format.bytes(entry.evictableBytes()))));
+        Table<StorageUsage.Entry> table = new Table<>(entries)
+                .text("kind", 0, StorageUsage.Entry::kind)
+                .name("name", entry -> entry.name().equals(StorageUsage.OTHERS) ? "(others)" : entry.name())
+                .number("items", 2, StorageUsage.Entry::count)
+                .number("size", 0, entry -> Format.bytes(entry.bytes()))
+                .number(
+                        "evictable",
+                        1,
+                        entry -> entry.evictableBytes() == 0 ? "" : Format.bytes(entry.evictableBytes()));
         return entries.isEmpty() ? List.of() : table.lines(width);
     }
 
     static List<String> of(PruneReport report, int width) {
-        Table table = new Table().text("kind", 0).name("path").number("frees", 0);
-        report.removed().forEach(item -> table.row(List.of(item.kind(), item.path(), Format.bytes(item.freedBytes()))));
+        Table<?> table = new Table<>(report.removed())
+                .text("kind", 0, item -> item.kind())
+                .name("path", item -> item.path())
+                .number("frees", 0, item -> Format.bytes(item.freedBytes()));
         List<String> lines = new ArrayList<>(report.removed().isEmpty() ? List.of() : table.lines(width));
         lines.add((report.dryRun() ? "would remove " : "removed ") + Format.count(report.count(), "item", "items")
                 + ", " + Format.bytes(report.freedBytes()));

@@ -167,26 +167,21 @@ public final class StoreCommand extends AdminCommand {
                     .map(item ->
                             new Entry(item.name(), item.key(), item.bytes(), item.whole(), secondsSinceUse(item, now)))
                     .toList());
-            return;
-        }
-        Table table = new Table()
-                .name("name")
-                .number("size", 0)
-                .text("", 0)
-                .number("last used", 1)
-                .name("cache key");
-        items.forEach(item -> table.row(List.of(
-                item.name().isEmpty() ? item.path().getFileName().toString() : item.name(),
-                Format.bytes(item.bytes()),
-                item.whole() ? "" : "partial",
-                Format.duration(Duration.between(item.used(), now)) + " ago",
-                item.key().equals(item.name()) ? "" : item.key())));
-        if (items.isEmpty()) {
+        } else if (items.isEmpty()) {
             console.print("the cache is empty");
             console.note(
                     "banyan: 'banyan store usage" + node.asArguments() + "' shows versions, images and other content");
         } else {
-            console.print(table);
+            console.print(new Table<>(items)
+                    .name(
+                            "name",
+                            item -> item.name().isEmpty()
+                                    ? item.path().getFileName().toString()
+                                    : item.name())
+                    .number("size", 0, item -> Format.bytes(item.bytes()))
+                    .text("", 0, item -> item.whole() ? "" : "partial")
+                    .number("last used", 1, item -> Format.duration(Duration.between(item.used(), now)) + " ago")
+                    .name("cache key", item -> item.key().equals(item.name()) ? "" : item.key()));
         }
     }
 

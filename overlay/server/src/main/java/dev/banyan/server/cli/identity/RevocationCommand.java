@@ -26,12 +26,13 @@ public final class RevocationCommand extends AdminCommand {
         } else if (lines.isEmpty()) {
             console.note("no revocations");
         } else {
-            Table table = new Table().name("NAME").text("REVOKED", 0).text("REASON", 0);
-            lines.forEach(line -> table.row(List.of(
-                    line.name(),
-                    line.at(),
-                    line.replaced() ? "replaced by another machine" : "revoked by an operator")));
-            console.print(table);
+            console.print(new Table<>(lines)
+                    .name("NAME", RevocationLine::name)
+                    .text("REVOKED", 0, RevocationLine::at)
+                    .text(
+                            "REASON",
+                            0,
+                            line -> line.replaced() ? "replaced by another machine" : "revoked by an operator"));
         }
     }
 }

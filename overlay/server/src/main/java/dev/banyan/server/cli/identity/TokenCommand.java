@@ -236,38 +236,37 @@ public final class TokenCommand extends AdminCommand {
             footer = {"banyan token list"})
     void list(@Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
         IssuerDirectory issuer = issuer();
-        List<Line> lines = new ArrayList<>();
-        Table table = new Table()
-                .text("ID", 0)
-                .text("STATE", 0)
-                .text("EXPIRES", 1)
-                .number("USED", 0)
-                .text("ROLE", 0)
-                .name("NAMES");
+        List<Row> rows = new ArrayList<>();
         try {
             for (TokenEntry entry : issuer.tokens()) {
-                Line line = Line.of(entry, issuer.uses(entry), null);
-                lines.add(line);
-                table.row(List.of(
-                        line.id(),
-                        entry.isExpired(Instant.now()) ? "expired" : entry.isUsedUp(line.used()) ? "used up" : "valid",
-                        Objects.requireNonNullElse(line.expires(), "never"),
-                        line.used() + (line.uses() == null ? "" : "/" + line.uses()),
-                        line.role()
-                                + (!entry.terms().serviceAccount().isEmpty()
-                                        ? ", own pod"
-                                        : line.replace() ? ", replaces" : ""),
-                        line.names().isEmpty() ? "any" : String.join(",", line.names())));
+                rows.add(new Row(entry, Line.of(entry, issuer.uses(entry), null)));
             }
         } catch (IOException e) {
             throw new CommandFailedException(e);
         }
         if (json) {
-            console.printJson(Map.of("tokens", lines));
-        } else if (lines.isEmpty()) {
+            console.printJson(Map.of("tokens", rows.stream().map(Row::line).toList()));
+        } else if (rows.isEmpty()) {
             console.note("no tokens; create one with 'banyan token create" + node.asArguments() + "'");
         } else {
-            console.print(table);
+            console.print(new Table<>(rows)
+                    .text("ID", 0, row -> row.line.id)
+                    .text("STATE", 0, Row::state)
+                    .text("EXPIRES", 1, row -> Objects.requireNonNullElse(row.line.expires, "never"))
+                    .number("USED", 0, row -> row.line.used + (row.line.uses == null ? "" : "/" + row.line.uses))
+                    .text("ROLE", 0, Row::role)
+                    .name("NAMES", row -> row.line.names.isEmpty() ? "any" : String.join(",", row.line.names)));
+        }
+    }
+
+    private record Row(TokenEntry entry, Line line) {
+        String state() {
+            return entry.isExpired(Instant.now()) ? "expired" : entry.isUsedUp(line.used) ? "used up" : "valid";
+        }
+
+        String role() {
+            return line.role
+                    + (!entry.terms().serviceAccount().isEmpty() ? ", own pod" : line.replace ? ", replaces" : "");
         }
     }
 

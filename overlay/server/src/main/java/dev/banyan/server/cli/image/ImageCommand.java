@@ -54,7 +54,7 @@ public final class ImageCommand extends BaseCommand {
         } else if (images.isEmpty()) {
             console.note("no images have been pushed by this node or by those in its banyan.deploy.from");
         } else {
-            ImageText.table(images, console.resultColumns()).forEach(console::print);
+            console.print(ImageText.table(images));
         }
     }
 

@@ -30,26 +30,19 @@ final class ImageText {
                 : " where " + image.selector() + "; other members may serve an earlier push";
     }
 
-    static List<String> table(List<ImageLine> images, int width) {
-        Table table = new Table()
-                .name("REPOSITORY")
-                .name("TAG")
-                .text("DIGEST", 1)
-                .number("SIZE", 3)
-                .text("WHERE", 2)
-                .text("PUSHED", 4)
-                .text("BY", 5);
-        for (ImageLine image : images) {
-            table.row(List.of(
-                    image.repository(),
-                    tag(image),
-                    image.digest().substring(0, DIGEST_CHARS),
-                    Format.bytes(image.bytes()),
-                    image.selector().isEmpty() ? "all" : image.selector(),
-                    Instant.ofEpochSecond(image.pushedMillis() / 1000).toString(),
-                    image.author()));
-        }
-        return table.lines(width);
+    static Table<ImageLine> table(List<ImageLine> images) {
+        return new Table<>(images)
+                .name("REPOSITORY", ImageLine::repository)
+                .name("TAG", ImageText::tag)
+                .text("DIGEST", 1, image -> image.digest().substring(0, DIGEST_CHARS))
+                .number("SIZE", 3, image -> Format.bytes(image.bytes()))
+                .text("WHERE", 2, image -> image.selector().isEmpty() ? "all" : image.selector())
+                .text(
+                        "PUSHED",
+                        4,
+                        image -> Instant.ofEpochSecond(image.pushedMillis() / 1000)
+                                .toString())
+                .text("BY", 5, ImageLine::author);
     }
 
     private static String tag(ImageLine image) {

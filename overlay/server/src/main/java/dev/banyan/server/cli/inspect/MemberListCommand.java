@@ -131,29 +131,19 @@ public final class MemberListCommand extends AdminCommand implements Runnable {
                         .sorted(Comparator.comparing(MemberListCommand::roleOf))
                         .toList()
                 : matching;
-        Table table = new Table()
-                .name("member")
-                .text("role", 1)
-                .text("site", 1)
-                .text("reachability", 1)
-                .text("address", 2)
-                .number("uptime", 2)
-                .number("round trip", 2)
-                .name("labels")
-                .text("version", 0);
-        for (MemberLine member : listing.shownRows(ordered)) {
-            table.row(List.of(
-                    member.name(),
-                    hasEdges ? roleOf(member) : "",
-                    Objects.requireNonNullElse(member.site(), ""),
-                    showsReachability ? reachability(member) : "",
-                    member.address(),
-                    Format.duration(Duration.ofSeconds(member.runsSeconds())),
-                    roundTrip(member),
-                    labels(member),
-                    versions.areMixed() ? Objects.requireNonNullElse(member.version(), "-") : ""));
-        }
-        console.print(table);
+        console.print(new Table<>(listing.shownRows(ordered))
+                .name("member", MemberLine::name)
+                .text("role", 1, member -> hasEdges ? roleOf(member) : "")
+                .text("site", 1, member -> Objects.requireNonNullElse(member.site(), ""))
+                .text("reachability", 1, member -> showsReachability ? reachability(member) : "")
+                .text("address", 2, MemberLine::address)
+                .number("uptime", 2, member -> Format.duration(Duration.ofSeconds(member.runsSeconds())))
+                .number("round trip", 2, MemberListCommand::roundTrip)
+                .name("labels", MemberListCommand::labels)
+                .text(
+                        "version",
+                        0,
+                        member -> versions.areMixed() ? Objects.requireNonNullElse(member.version(), "-") : ""));
         listing.moreLine(matching.size(), "use --all, or filter by NAME, --where or --role")
                 .forEach(console::print);
     }

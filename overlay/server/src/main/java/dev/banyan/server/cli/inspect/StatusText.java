@@ -177,16 +177,19 @@ public final class StatusText {
         if (!membership.state().equals(MEMBER_STATE)) {
             addLine("", "seeds: " + (membership.seeds().isEmpty() ? "none" : String.join(", ", membership.seeds())));
         }
-        Table members = new Table().name("").text("", 2).text("", 1).text("", 0);
+
         List<NodeStatus.Member> ordered = new ArrayList<>(membership.members());
         if (listing.shortens(ordered.size())) {
             // List the members that are unreachable or not up first, so that the shortened list shows them.
             ordered.sort(Comparator.comparing(m -> m.reachable() && m.status().equals("Up")));
         }
-        listing.shownRows(ordered)
-                .forEach(m -> members.row(
-                        List.of(m.name(), m.address(), m.status(), m.reachable() ? "reachable" : "UNREACHABLE")));
-        members.lines(width).forEach(member -> rows.add(List.of("", member)));
+        new Table<>(listing.shownRows(ordered))
+                .name("", NodeStatus.Member::name)
+                .text("", 2, NodeStatus.Member::address)
+                .text("", 1, NodeStatus.Member::status)
+                .text("", 0, member -> member.reachable() ? "reachable" : "UNREACHABLE")
+                .lines(width)
+                .forEach(member -> rows.add(List.of("", member)));
         listing.moreLine(ordered.size(), "see --json").forEach(rest -> addLine("", rest));
     }
 

@@ -118,19 +118,12 @@ public final class TopicCommand extends AdminCommand {
         } else if (purges.isEmpty()) {
             console.print("no purges");
         } else {
-            Table table = new Table()
-                    .name("topic")
-                    .text("requested", 1)
-                    .text("author", 2)
-                    .text("purged", 3)
-                    .name("pending");
-            purges.forEach(purge -> table.row(List.of(
-                    purge.topic(),
-                    purge.requestedAt(),
-                    purge.author(),
-                    String.join(" ", purge.purged()),
-                    purge.complete() ? "-" : pendingStores(purge))));
-            console.print(table);
+            console.print(new Table<>(purges)
+                    .name("topic", PurgeReport::topic)
+                    .text("requested", 1, PurgeReport::requestedAt)
+                    .text("author", 2, PurgeReport::author)
+                    .text("purged", 3, purge -> String.join(" ", purge.purged()))
+                    .name("pending", purge -> purge.complete() ? "-" : pendingStores(purge)));
         }
     }
 }

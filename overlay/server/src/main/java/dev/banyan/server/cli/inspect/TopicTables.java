@@ -6,7 +6,6 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Prints the tables of topics, stores and durable subscribers, separated by blank lines. Omits empty tables. */
@@ -19,18 +18,11 @@ final class TopicTables {
     }
 
     void printAll(List<TopicReport> topics, DurableReport durable) {
-        printIfNotEmpty(
-                new Table()
-                        .name("topic")
-                        .number("publishers", 1)
-                        .number("subscribers", 1)
-                        .number("messages", 2),
-                topics,
-                topic -> List.of(
-                        topic.topic(),
-                        String.valueOf(topic.publishers()),
-                        String.valueOf(topic.subscribers()),
-                        String.valueOf(topic.messages())));
+        printIfNotEmpty(new Table<>(topics)
+                .name("topic", TopicReport::topic)
+                .number("publishers", 1, TopicReport::publishers)
+                .number("subscribers", 1, TopicReport::subscribers)
+                .number("messages", 2, TopicReport::messages));
         notePartial(topics);
         printDurable(durable);
         if (!hasPrinted) {
@@ -54,37 +46,25 @@ final class TopicTables {
     }
 
     private void printDurable(DurableReport durable) {
-        printIfNotEmpty(
-                new Table().name("store").name("patterns").name("state"),
-                durable.stores(),
-                store -> List.of(store.node(), String.join(" ", store.patterns()), state(store)));
-        printIfNotEmpty(
-                new Table()
-                        .name("stored topic")
-                        .name("store")
-                        .number("messages", 1)
-                        .number("size", 2),
-                durable.topics(),
-                copy -> List.of(
-                        copy.topic(), copy.node(), String.valueOf(copy.messages()), Format.bytes(copy.bytes())));
+        printIfNotEmpty(new Table<>(durable.stores())
+                .name("store", store -> store.node())
+                .name("patterns", store -> String.join(" ", store.patterns()))
+                .name("state", TopicTables::state));
+        printIfNotEmpty(new Table<>(durable.topics())
+                .name("stored topic", copy -> copy.topic())
+                .name("store", copy -> copy.node())
+                .number("messages", 1, copy -> copy.messages())
+                .number("size", 2, copy -> Format.bytes(copy.bytes())));
         printSubscribers(durable);
     }
 
     void printSubscribers(DurableReport durable) {
-        printIfNotEmpty(
-                new Table()
-                        .name("durable name")
-                        .name("node")
-                        .name("topic")
-                        .text("state", 2)
-                        .number("lag", 1),
-                durable.subscribers(),
-                subscriber -> List.of(
-                        subscriber.name(),
-                        subscriber.node(),
-                        subscriber.topic(),
-                        subscriber.active() ? "active" : "away",
-                        subscriber.lag() + (subscriber.lagComplete() ? "" : "+")));
+        printIfNotEmpty(new Table<>(durable.subscribers())
+                .name("durable name", subscriber -> subscriber.name())
+                .name("node", subscriber -> subscriber.node())
+                .name("topic", subscriber -> subscriber.topic())
+                .text("state", 2, subscriber -> subscriber.active() ? "active" : "away")
+                .number("lag", 1, subscriber -> subscriber.lag() + (subscriber.lagComplete() ? "" : "+")));
     }
 
     void noteIncomplete(DurableReport durable) {
@@ -100,9 +80,8 @@ final class TopicTables {
         return store.failure().isEmpty() ? "online" : "failing: " + store.failure();
     }
 
-    private <T> void printIfNotEmpty(Table table, List<T> rows, Function<T, List<String>> cells) {
-        if (!rows.isEmpty()) {
-            rows.forEach(row -> table.row(cells.apply(row)));
+    private void printIfNotEmpty(Table<?> table) {
+        if (!table.isEmpty()) {
             if (hasPrinted) {
                 console.print("");
             }

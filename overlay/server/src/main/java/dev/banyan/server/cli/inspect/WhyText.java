@@ -47,31 +47,31 @@ final class WhyText {
         return change.to() == null ? "has been the root" : "has been a child of " + change.to();
     }
 
-    private static Table candidateTable(
+    private static Table<?> candidateTable(
             String parent, JournalEntry change, JournalEntry.Reason reason, Map<String, String> sites) {
-        Table table = new Table()
-                .name("")
-                .text("site", 0)
-                .number("round trip", 0)
-                .number("from the root", 1)
-                .number("cost", 1)
-                .text("", 0);
-        table.row(List.of(
+        record Row(String member, String rtt, String fromRoot, String cost, String verdict) {}
+        List<Row> rows = new ArrayList<>();
+        rows.add(new Row(
                 parent,
-                sites.getOrDefault(parent, ""),
                 millis(change.rttMillis()),
                 millis(change.delayToRootMillis()),
                 millis(reason.costMillis()),
                 "chosen"));
-        reason.turnedDown()
-                .forEach(rejected -> table.row(List.of(
-                        rejected.member(),
-                        sites.getOrDefault(rejected.member(), ""),
-                        millis(rejected.rttMillis()),
-                        millis(rejected.delayToRootMillis()),
-                        millis(rejected.costMillis()),
-                        rejected.detail())));
-        return table;
+        for (var other : reason.turnedDown()) {
+            rows.add(new Row(
+                    other.member(),
+                    millis(other.rttMillis()),
+                    millis(other.delayToRootMillis()),
+                    millis(other.costMillis()),
+                    other.detail()));
+        }
+        return new Table<>(rows)
+                .name("", Row::member)
+                .text("site", 0, row -> sites.getOrDefault(row.member, ""))
+                .number("round trip", 0, Row::rtt)
+                .number("from the root", 1, Row::fromRoot)
+                .number("cost", 1, Row::cost)
+                .text("", 0, Row::verdict);
     }
 
     /** Formats milliseconds. Null and zero both mean unknown. */

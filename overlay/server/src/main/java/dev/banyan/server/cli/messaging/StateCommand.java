@@ -86,17 +86,11 @@ public final class StateCommand extends AdminCommand {
             console.note("banyan: no member has a value in table " + table);
         } else {
             Instant now = Instant.now();
-            Table valueTable = new Table()
-                    .name("member")
-                    .name("value")
-                    .number("written", 0)
-                    .text("", 0);
-            values.forEach(value -> valueTable.row(List.of(
-                    String.valueOf(value.member()),
-                    value.displayText(),
-                    age(value, now) + " ago",
-                    Boolean.TRUE.equals(value.alive()) ? "" : "left the group")));
-            console.print(valueTable);
+            console.print(new Table<>(values)
+                    .name("member", value -> String.valueOf(value.member()))
+                    .name("value", ValueLine::displayText)
+                    .number("written", 0, value -> age(value, now) + " ago")
+                    .text("", 0, value -> Boolean.TRUE.equals(value.alive()) ? "" : "left the group"));
         }
     }
 

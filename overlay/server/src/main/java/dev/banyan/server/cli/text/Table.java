@@ -2,18 +2,24 @@ package dev.banyan.server.cli.text;
 
 import dev.banyan.server.cli.text.Columns.Align;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * A table that fits a terminal. If it is too wide, the least important columns are omitted, and then names are
  * shortened in the middle. Numbers are never truncated.
+ *
+ * @param <T> the type of a row, from which each column computes its cell
  */
-public final class Table {
+public final class Table<T> {
     private static final int GAP = 2;
 
+    private final List<T> rows;
     private final List<Column> columns = new ArrayList<>();
-    private final List<List<String>> rows = new ArrayList<>();
 
     /**
      * A column.
@@ -22,29 +28,48 @@ public final class Table {
      * @param rank 0 if the column is required; otherwise, columns with higher ranks are omitted first
      * @param shortenable whether its cells may be shortened
      */
-    private record Column(String heading, Align align, int rank, boolean shortenable) {}
+    private record Column(String heading, Align align, int rank, boolean shortenable, List<String> cells) {
+        int width(int nameWidth) {
+            int longest = cells.stream().mapToInt(String::length).reduce(heading.length(), Math::max);
+            return shortenable ? Math.min(longest, nameWidth) : longest;
+        }
+
+        String cell(int row, int nameWidth) {
+            return shortenable ? Wrapping.shorten(cells.get(row), nameWidth) : cells.get(row);
+        }
+    }
+
+    public Table(Collection<T> rows) {
+        this.rows = List.copyOf(rows);
+    }
 
     /** Adds a column of text that is never shortened. Columns with a higher {@code rank} are omitted first; 0 means never. */
-    public Table text(String heading, int rank) {
-        columns.add(new Column(heading, Align.LEFT, rank, false));
-        return this;
+    public Table<T> text(String heading, int rank, Function<T, String> cell) {
+        return add(heading, Align.LEFT, rank, false, cell);
     }
 
     /** Adds a required column whose cells, such as names, paths or values, may be shortened in the middle. */
-    public Table name(String heading) {
-        columns.add(new Column(heading, Align.LEFT, 0, true));
+    public Table<T> name(String heading, Function<T, String> cell) {
+        return add(heading, Align.LEFT, 0, true, cell);
+    }
+
+    /** Adds a right-aligned column of numbers. See {@link #text} for {@code rank}. */
+    public Table<T> number(String heading, int rank, Function<T, Object> cell) {
+        return add(heading, Align.RIGHT, rank, false, cell.andThen(String::valueOf));
+    }
+
+    private Table<T> add(String heading, Align align, int rank, boolean shortenable, Function<T, String> cell) {
+        columns.add(new Column(
+                heading,
+                align,
+                rank,
+                shortenable,
+                rows.stream().map(cell).map(Format::printable).toList()));
         return this;
     }
 
-    /** Adds a right-aligned column of numbers. See {@link #text(String, int)} for {@code rank}. */
-    public Table number(String heading, int rank) {
-        columns.add(new Column(heading, Align.RIGHT, rank, false));
-        return this;
-    }
-
-    /** Adds a row, with a text for each column. */
-    public void row(List<String> texts) {
-        rows.add(texts.stream().map(Format::printable).toList());
+    public boolean isEmpty() {
+        return rows.isEmpty();
     }
 
     /**
@@ -53,22 +78,11 @@ public final class Table {
      * @param width the maximum line length, exceeded only if the required columns do not fit
      */
     public List<String> lines(int width) {
-        List<Integer> shown = new ArrayList<>();
-        for (int i = 0; i < columns.size(); i++) {
-            int column = i;
-            if (rows.stream().anyMatch(row -> !row.get(column).isEmpty())) {
-                shown.add(i);
-            }
-        }
-        while (widthOf(shown, Wrapping.NAME_LENGTH_MIN) > width) {
-            Integer leastImportant = shown.stream()
-                    .max(Comparator.comparingInt(i -> columns.get(i).rank()))
-                    .filter(i -> columns.get(i).rank() > 0)
-                    .orElse(null);
-            if (leastImportant == null) {
-                break;
-            }
-            shown.remove(/* element */ leastImportant);
+        List<Column> shown = new ArrayList<>(columns);
+        shown.removeIf(column -> column.cells.stream().allMatch(String::isEmpty));
+        while (widthOf(shown, Wrapping.NAME_LENGTH_MIN) > width
+                && shown.stream().anyMatch(column -> column.rank > 0)) {
+            shown.remove(Collections.max(shown, Comparator.comparingInt(Column::rank)));
         }
         int nameWidth = Integer.MAX_VALUE;
         if (widthOf(shown, nameWidth) > width) {
@@ -80,29 +94,20 @@ public final class Table {
         return text(shown, nameWidth);
     }
 
-    private int widthOf(List<Integer> shown, int nameWidth) {
-        return shown.stream().mapToInt(i -> widthOf(i, nameWidth)).sum() + GAP * (shown.size() - 1);
-    }
-
-    private int widthOf(int column, int nameWidth) {
-        Column c = columns.get(column);
-        int longest = Math.max(
-                c.heading().length(),
-                rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0));
-        return c.shortenable() ? Math.min(longest, nameWidth) : longest;
+    private static int widthOf(List<Column> shown, int nameWidth) {
+        return shown.stream().mapToInt(column -> column.width(nameWidth)).sum() + GAP * (shown.size() - 1);
     }
 
     /** Formats the headings and rows of the {@code shown} columns, with names shortened to {@code nameWidth}. */
-    private List<String> text(List<Integer> shown, int nameWidth) {
+    private List<String> text(List<Column> shown, int nameWidth) {
         List<List<String>> texts = new ArrayList<>();
-        if (columns.stream().anyMatch(c -> !c.heading().isEmpty())) {
-            texts.add(shown.stream().map(i -> columns.get(i).heading()).toList());
+        if (columns.stream().anyMatch(column -> !column.heading.isEmpty())) {
+            texts.add(shown.stream().map(Column::heading).toList());
         }
-        for (List<String> row : rows) {
-            texts.add(shown.stream()
-                    .map(i -> columns.get(i).shortenable() ? Wrapping.shorten(row.get(i), nameWidth) : row.get(i))
-                    .toList());
-        }
-        return Columns.lines(shown.stream().map(i -> columns.get(i).align()).toList(), texts);
+        IntStream.range(0, rows.size())
+                .forEach(row -> texts.add(shown.stream()
+                        .map(column -> column.cell(row, nameWidth))
+                        .toList()));
+        return Columns.lines(shown.stream().map(Column::align).toList(), texts);
     }
 }

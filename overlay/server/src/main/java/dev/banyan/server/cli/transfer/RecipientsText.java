@@ -33,7 +33,7 @@ final class RecipientsText {
             String slowest = transfer.receivers() == null ? "" : "slowest: " + bottleneck.member() + "; ";
             lines.addAll(Wrapping.lines("  " + slowest + "bottleneck: " + bottleneck.description(), width, 4));
         }
-        Table table = new Table().name("").text("", 0).number("", 0).text("", 1);
+
         List<Member> members = new ArrayList<>(report.members());
         if (listing.shortens(members.size())) {
             lines.add("  "
@@ -47,9 +47,13 @@ final class RecipientsText {
             members.sort(Comparator.comparing((Member m) -> !m.state().equals(VERIFIED))
                     .thenComparing(Member::member));
         }
-        listing.shownRows(members)
-                .forEach(m -> table.row(List.of(m.member(), displayState(m), progress(m, transfer), detail(m))));
-        table.lines(width).forEach(line -> lines.add("  " + line));
+        new Table<>(listing.shownRows(members))
+                .name("", Member::member)
+                .text("", 0, RecipientsText::displayState)
+                .number("", 0, member -> progress(member, transfer))
+                .text("", 1, RecipientsText::detail)
+                .lines(width)
+                .forEach(line -> lines.add("  " + line));
         listing.moreLine(members.size(), "use --all").forEach(line -> lines.add("  " + line));
         if (transfer.receivers() == null) {
             lines.addAll(Wrapping.lines(

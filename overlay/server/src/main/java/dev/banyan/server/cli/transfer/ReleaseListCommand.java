@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,8 +40,10 @@ public final class ReleaseListCommand extends AdminCommand implements Runnable {
     private boolean json;
 
     /** One version, with an entry for each member that has it. */
-    private static final class Row {
-        private final List<Version> copies = new ArrayList<>();
+    private record Row(List<Version> copies) {
+        Version first() {
+            return copies.getFirst();
+        }
 
         long currentCount() {
             return copies.stream().filter(Version::present).count();
@@ -61,40 +64,28 @@ public final class ReleaseListCommand extends AdminCommand implements Runnable {
             console.printJson(report);
             return;
         }
-        Map<String, Row> rows = new LinkedHashMap<>();
-        report.versions().stream()
-                .sorted(Comparator.comparing(Version::name))
-                .forEach(version -> rows.computeIfAbsent(version.name() + "/" + version.version(), _ -> new Row())
-                        .copies
-                        .add(version));
-        Table table = new Table()
-                .name("directory")
-                .text("version", 0)
-                .number("current on", 0)
-                .number("previous on", 0)
-                .number("size", 1)
-                .number("entries", 2)
-                .name("source");
-        rows.values().stream()
-                .sorted(Comparator.comparing((Row row) -> row.copies.getFirst().name())
+        List<Row> rows = report.versions().stream()
+                .collect(Collectors.groupingBy(
+                        version -> version.name() + "/" + version.version(), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(Row::new)
+                .sorted(Comparator.comparing((Row row) -> row.first().name())
                         .thenComparing(Row::currentCount, Comparator.reverseOrder())
                         .thenComparing(Row::latestSince, Comparator.reverseOrder()))
-                .forEach(row -> {
-                    Version version = row.copies.getFirst();
-                    table.row(List.of(
-                            version.name(),
-                            VersionId.abbreviate(version.version()),
-                            String.valueOf(row.currentCount()),
-                            String.valueOf(row.copies.size() - row.currentCount()),
-                            Format.bytes(version.bytes()),
-                            String.valueOf(version.names()),
-                            version.source()));
-                });
+                .toList();
         if (rows.isEmpty()) {
             console.note(
                     "banyan: no member has received " + (name == null ? "a directory" : "a directory named " + name));
         } else {
-            console.print(table);
+            console.print(new Table<>(rows)
+                    .name("directory", row -> row.first().name())
+                    .text("version", 0, row -> VersionId.abbreviate(row.first().version()))
+                    .number("current on", 0, Row::currentCount)
+                    .number("previous on", 0, row -> row.copies.size() - row.currentCount())
+                    .number("size", 1, row -> Format.bytes(row.first().bytes()))
+                    .number("entries", 2, row -> row.first().names())
+                    .name("source", row -> row.first().source()));
         }
         report.versions().stream()
                 .map(Version::name)

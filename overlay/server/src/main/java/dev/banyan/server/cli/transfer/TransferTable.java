@@ -23,37 +23,21 @@ final class TransferTable {
         boolean isUnlimited = width == Integer.MAX_VALUE;
         boolean anyRejected = transfers.stream().anyMatch(t -> t.rejectedChunks() > 0);
         boolean anySaved = transfers.stream().anyMatch(t -> t.savings().totalBytes() > 0);
-        Table table = new Table()
-                .text("id", 0)
-                .name("file")
-                .text("state", 0)
-                .number("done", 0)
-                .number("verified", 1)
-                .number("size", 2)
-                .number("received", 5)
-                .number("rejected", 3)
-                .number("sent", 4)
-                .number("limit", 6)
-                .number("resumed", 7)
-                .number("saved", 4)
-                .text("", 8);
-        for (TransferReport t : transfers) {
-            table.row(List.of(
-                    t.id(),
-                    t.directory() ? t.fileName() + "/" : t.fileName(),
-                    state(t),
-                    t.percent() == null ? "-" : t.percent() + " %",
-                    verifiedCount(t),
-                    size(t),
-                    Format.bytes(t.bytesReceived()),
-                    anyRejected ? Format.count(t.rejectedChunks(), "chunk", "chunks") : "",
-                    Format.bytes(t.bytesSent()),
-                    t.limitBitsPerSecond() == 0 ? "-" : Format.bitRate(t.limitBitsPerSecond()),
-                    Format.bytes(t.resumedBytes()),
-                    anySaved ? Format.bytes(t.savings().totalBytes()) : "",
-                    isUnlimited ? note(t) : ""));
-        }
-        List<String> lines = table.lines(width);
+        List<String> lines = new Table<>(transfers)
+                .text("id", 0, TransferReport::id)
+                .name("file", t -> t.directory() ? t.fileName() + "/" : t.fileName())
+                .text("state", 0, TransferTable::state)
+                .number("done", 0, t -> t.percent() == null ? "-" : t.percent() + " %")
+                .number("verified", 1, TransferTable::verifiedCount)
+                .number("size", 2, TransferTable::size)
+                .number("received", 5, t -> Format.bytes(t.bytesReceived()))
+                .number("rejected", 3, t -> anyRejected ? Format.count(t.rejectedChunks(), "chunk", "chunks") : "")
+                .number("sent", 4, t -> Format.bytes(t.bytesSent()))
+                .number("limit", 6, t -> t.limitBitsPerSecond() == 0 ? "-" : Format.bitRate(t.limitBitsPerSecond()))
+                .number("resumed", 7, t -> Format.bytes(t.resumedBytes()))
+                .number("saved", 4, t -> anySaved ? Format.bytes(t.savings().totalBytes()) : "")
+                .text("", 8, t -> isUnlimited ? note(t) : "")
+                .lines(width);
         return isUnlimited ? lines : withNotes(lines, transfers, width);
     }
 
