@@ -30,7 +30,7 @@ final class ConsoleScreen implements Screen {
 
     @Override
     public void note(String line) {
-        console.note("banyan: " + line);
+        console.notice(line);
     }
 
     @Override

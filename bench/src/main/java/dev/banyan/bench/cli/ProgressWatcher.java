@@ -68,7 +68,7 @@ final class ProgressWatcher implements Watcher, AutoCloseable {
 
     @Override
     public void note(String line) {
-        console.note("banyan: " + line);
+        console.notice(line);
     }
 
     @Override

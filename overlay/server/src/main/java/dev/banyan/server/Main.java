@@ -187,7 +187,7 @@ public final class Main implements Runnable {
             code = Failures.show(console, e, showsStackTraces());
         }
         if (code == ExitCode.OK && console.outFailed() && !console.readerHasGone()) {
-            console.error("cannot write the result to stdout");
+            console.notice("cannot write the result to stdout");
             return ExitCode.FAILED;
         }
         return code;

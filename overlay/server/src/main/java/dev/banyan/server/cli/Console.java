@@ -292,8 +292,8 @@ public final class Console {
         writeLine(err, Format.printable(line), features.errTerminal());
     }
 
-    /** Writes an error message to stderr. */
-    public void error(String message) {
+    /** Writes an error, a warning or a hint to stderr, after the program's name. */
+    public void notice(String message) {
         note("banyan: " + message);
     }
 

@@ -71,7 +71,7 @@ public final class Failures {
             message = argument.contains("://") ? message.replace(argument, HttpUrl.redact(argument)) : message;
         }
         message = message.replaceAll("banyan1[.][\\w-]+", "(join token)");
-        console.error(sentence(message) + hint + " See '" + command + " --help'.");
+        console.notice(sentence(message) + hint + " See '" + command + " --help'.");
         return ExitCode.USAGE;
     }
 
@@ -84,16 +84,16 @@ public final class Failures {
         int exitCode = ExitCode.FAILED;
         // Checked first, because the classes named below may be missing as well.
         if (error instanceof LinkageError) {
-            console.error("a part of Banyan cannot be loaded (" + withCause(error)
+            console.notice("a part of Banyan cannot be loaded (" + withCause(error)
                     + "): a jar is missing or corrupt, or the limit on open files is too low (ulimit -n)");
         } else if (error instanceof CommandFailedException failed) {
-            console.error(oneLine(String.valueOf(error.getMessage())));
+            console.notice(oneLine(String.valueOf(error.getMessage())));
             exitCode = failed.exitCode();
         } else if (error instanceof ConfigException) {
-            console.error(oneLine(String.valueOf(error.getMessage())));
+            console.notice(oneLine(String.valueOf(error.getMessage())));
             exitCode = ExitCode.USAGE;
         } else {
-            console.error(withCause(error) + (withStackTrace ? "" : " (--verbose shows the stack trace)"));
+            console.notice(withCause(error) + (withStackTrace ? "" : " (--verbose shows the stack trace)"));
         }
         if (withStackTrace) {
             StringWriter trace = new StringWriter();

@@ -8,7 +8,7 @@ public final class LeaveOnSignal extends FirstSignal {
     /** Creates a receiver that passes the name of the first signal to {@code leave}, on the signal's thread. */
     public LeaveOnSignal(Signals signals, Console console, LongSupplier nanoClock, Consumer<String> leave) {
         super(signals, nanoClock, (name, _) -> {
-            console.note("banyan: " + name + ": leaving gracefully; a second signal stops immediately");
+            console.notice(name + ": leaving gracefully; a second signal stops immediately");
             leave.accept(name);
         });
     }

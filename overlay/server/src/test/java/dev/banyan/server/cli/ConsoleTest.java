@@ -85,7 +85,7 @@ class ConsoleTest {
         TestConsole recorded = new TestConsole();
         recorded.console().print("5 of 5 verified");
         recorded.console().note("killed oslo");
-        recorded.console().error("no space left");
+        recorded.console().notice("no space left");
 
         assertThat(recorded.out()).isEqualTo("5 of 5 verified\n");
         assertThat(recorded.err()).isEqualTo("killed oslo\nbanyan: no space left\n");

@@ -55,7 +55,7 @@ final class RemoteConnection extends AdminConnection {
 
     /** @param tokenSource describes where the token is from, for messages */
     RemoteConnection(AccessToken token, String tokenSource, Console console) {
-        Consumer<String> notes = note -> console.note("banyan: " + note);
+        Consumer<String> notes = console::notice;
         Set<String> shownWarnings = ConcurrentHashMap.newKeySet();
         this.retries = new RetryPolicy(System::nanoTime, Waiting::pause, notes);
         this.transport = new RemoteTransport(token, console.environment(), retries::readTimeout, warning -> {

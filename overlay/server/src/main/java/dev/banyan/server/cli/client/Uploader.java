@@ -104,9 +104,7 @@ final class Uploader {
                     return parseResult(
                             requireNotLost(connection.postWithKey(path + query, request.apply(id), requestKey)), type);
                 } catch (UploadLostException e) {
-                    connection
-                            .console()
-                            .note("banyan: the node no longer has the upload of " + label + "; repeating it");
+                    connection.console().notice("the node no longer has the upload of " + label + "; repeating it");
                 }
             }
             throw new CommandFailedException("the node at " + connection.address() + " has lost the upload "
@@ -167,7 +165,7 @@ final class Uploader {
         long sentBytes = sendChunks(UPLOADS + "/" + UrlText.segment(state.id()), content, index, missing, missingBytes);
         connection
                 .console()
-                .note("banyan: uploaded " + Format.bytes(sentBytes) + " for " + label + " ("
+                .notice("uploaded " + Format.bytes(sentBytes) + " for " + label + " ("
                         + Format.bytes(index.bytes())
                         + (reusedBytes <= 0 ? "" : ", of which the node had " + Format.bytes(reusedBytes))
                         + ")");

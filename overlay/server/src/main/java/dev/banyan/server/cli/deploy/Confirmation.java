@@ -25,7 +25,7 @@ final class Confirmation {
 
     /** Prints the warning and asks. Throws {@link CommandFailedException} unless the operator agrees. */
     void require(Console console, String warning) {
-        console.note("banyan: " + warning);
+        console.notice(warning);
         String answer = Objects.requireNonNull(System.console()).readLine("Continue? [y/N] ");
         if (answer == null || !answer.strip().matches("(?i)y|yes")) {
             throw new CommandFailedException("nothing was changed; --yes skips the question");

@@ -71,8 +71,8 @@ public final class DeployCommand extends AdminCommand implements Runnable {
         if (project.isEmpty()) {
             projectLocator
                     .find(null)
-                    .ifPresent(other -> console.note("banyan: ignoring " + other.file() + ", which describes "
-                            + other.name() + ", not " + name));
+                    .ifPresent(other -> console.notice(
+                            "ignoring " + other.file() + ", which describes " + other.name() + ", not " + name));
         }
         Path path = contentPath(project.flatMap(ProjectFile::path));
         String deploymentName =
@@ -118,7 +118,7 @@ public final class DeployCommand extends AdminCommand implements Runnable {
                     "FILE must be a directory or a file, was '" + file + "'; use . for the working directory");
         }
         if (Set.of("status", "list", "history").contains(file.toString()) && Files.notExists(file)) {
-            console.note("banyan: '" + file
+            console.notice("'" + file
                     + "' is taken as a file to deploy; 'banyan deployment list' shows the existing deployments");
         }
         return file.toAbsolutePath().normalize();

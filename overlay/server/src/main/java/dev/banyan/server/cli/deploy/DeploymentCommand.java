@@ -162,14 +162,11 @@ public final class DeploymentCommand extends AdminCommand {
                 DeploymentText.details(report).forEach(console::print);
             }
         } else if (reports.isEmpty()) {
-            console.note("banyan: there are no deployments; start one with 'banyan deploy'");
+            console.notice("there are no deployments; start one with 'banyan deploy'");
         } else {
             console.print(DeploymentText.table(reports));
         }
-        reports.stream()
-                .flatMap(report -> report.notes().stream())
-                .distinct()
-                .forEach(note -> console.note("banyan: " + note));
+        reports.stream().flatMap(report -> report.notes().stream()).distinct().forEach(console::notice);
         if (checks.verify || checks.repair) {
             reports.forEach(report -> requireIntact(report, checks));
         }
@@ -245,7 +242,7 @@ public final class DeploymentCommand extends AdminCommand {
             if (!ignoreOffline) {
                 throw new CommandFailedException(text + "; try again later, or pass --ignore-offline");
             }
-            console.note("banyan: " + text);
+            console.notice(text);
         }
     }
 
@@ -340,7 +337,7 @@ public final class DeploymentCommand extends AdminCommand {
                 client().command(deployment, "remove", new RemoveDeploymentRequest(deleteFiles), shown);
         String selector = removed.generation().selector();
         if (deleteFiles && !selector.isEmpty()) {
-            console.note("banyan: the files are deleted where " + selector
+            console.notice("the files are deleted where " + selector
                     + " matches; members that only earlier selectors matched keep theirs");
         }
         showSummary(removed);

@@ -62,7 +62,7 @@ public final class RolloutMonitor {
 
     /** Prints the result of a dry run. */
     void show(DeploymentPlan plan) {
-        plan.notes().forEach(note -> console.note("banyan: " + note));
+        plan.notes().forEach(console::notice);
         console.printResult(json, plan, () -> DeploymentText.plan(plan));
     }
 
@@ -80,9 +80,7 @@ public final class RolloutMonitor {
      */
     public void follow(DeploymentClient client, DeploymentReport started, Optional<Duration> timeout) {
         GenerationLine generation = started.generation();
-        started.notes().stream()
-                .filter(note -> !note.equals(confirmedNote))
-                .forEach(note -> console.note("banyan: " + note));
+        started.notes().stream().filter(note -> !note.equals(confirmedNote)).forEach(console::notice);
         printProgressLine(DeploymentText.title(started) + ": "
                 + (generation.action().equals("rollback")
                         ? "rolling back to"
@@ -103,13 +101,13 @@ public final class RolloutMonitor {
         }
         noteWarnings(report);
         noteOfflineAndRefusing(report);
-        DeploymentText.otherVersionNotes(report).forEach(line -> console.note("banyan: " + line));
+        DeploymentText.otherVersionNotes(report).forEach(console::notice);
         if (!report.succeeded()) {
             throw new CommandFailedException(failureMessage(report));
         }
         if (!json) {
             console.printStyled("fg(green)", DeploymentText.summary(report));
-            SavingsText.of(report.savings()).ifPresent(text -> console.note("banyan: " + text));
+            SavingsText.of(report.savings()).ifPresent(console::notice);
         }
     }
 
@@ -225,19 +223,19 @@ public final class RolloutMonitor {
                 .entrySet()
                 .stream()
                 .limit(WARNINGS_MAX)
-                .forEach(warning -> console.note(
-                        "banyan: on " + DeploymentText.formatNames(warning.getValue()) + ", " + warning.getKey()));
+                .forEach(warning -> console.notice(
+                        "on " + DeploymentText.formatNames(warning.getValue()) + ", " + warning.getKey()));
     }
 
     private void noteOfflineAndRefusing(DeploymentReport report) {
         List<Member> offline = report.membersIn(MemberState.OFFLINE);
         if (!offline.isEmpty()) {
-            console.note("banyan: offline, and catching up later: "
+            console.notice("offline, and catching up later: "
                     + Format.names(offline.stream().map(Member::name).toList()));
         }
         List<Member> refusing = report.membersIn(MemberState.REFUSED);
         if (!refusing.isEmpty()) {
-            console.note("banyan: refused by " + DeploymentText.formatNames(refusing) + ": "
+            console.notice("refused by " + DeploymentText.formatNames(refusing) + ": "
                     + refusing.getFirst().detail());
         }
     }

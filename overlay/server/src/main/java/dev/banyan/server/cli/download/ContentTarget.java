@@ -295,7 +295,7 @@ final class ContentTarget implements AutoCloseable {
             out.close();
             if (partial != null && resumableVersion != null && bytes > 0) {
                 partial.keep(temporary, resumableVersion);
-                userNotices.accept("banyan: kept " + bytes + " bytes in " + partial.path()
+                userNotices.accept("kept " + bytes + " bytes in " + partial.path()
                         + "; repeat the command to resume, or delete that file");
             }
         } finally {

@@ -49,7 +49,7 @@ final class Downloader implements AutoCloseable {
         this.originClient = new Lazy<>(() -> OriginClient.of(node.originSettingsOrDefaults(), netrc::login));
         this.exitNotice = new Thread(() -> {
             if (!targetsServedByNode.isEmpty()) {
-                console.note("banyan: the node continues the download if it fits into the cache; 'banyan transfer list"
+                console.notice("the node continues the download if it fits into the cache; 'banyan transfer list"
                         + node.asArguments() + "' shows it, and 'banyan transfer cancel' stops it");
             }
         });
@@ -113,7 +113,7 @@ final class Downloader implements AutoCloseable {
                     "the group cannot supply the content, and --no-origin forbids a download: " + reason);
         }
         if (reportedReasons.add(reason)) {
-            console.note("banyan: downloading directly from the origin: " + reason);
+            console.notice("downloading directly from the origin: " + reason);
         }
         return new OriginSource(originClient.get(), OriginClient.request(uri, options));
     }

@@ -132,8 +132,8 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
                         .filter(_ -> ResponseHead.isTransient(response.status()))
                         .orElseThrow(() -> refusal(response));
                 response.retryAfter()
-                        .ifPresent(time -> console.note(
-                                "banyan: retrying after " + Durations.format(time) + ", as the hub requests"));
+                        .ifPresent(time ->
+                                console.notice("retrying after " + Durations.format(time) + ", as the hub requests"));
             } catch (JsonProcessingException e) {
                 throw failure("the response is not JSON of at most " + PAGE_BYTES_MAX + " bytes; check HF_ENDPOINT");
             } catch (IOException e) {

@@ -69,7 +69,7 @@ final class HubDirectory {
         try (FileChannel lock = FileChannel.open(
                 output.prepare(STATE_DIRECTORY + "/lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
-                console.note("banyan: waiting for another download into " + root);
+                console.notice("waiting for another download into " + root);
                 lock.lock();
             }
             Map<String, String> digests = readRecordedDigests(contentsFile);
@@ -156,7 +156,7 @@ final class HubDirectory {
                         && ListLine.isSafeRelativePath(name)
                         && hasDigest(root.resolve(name), digest)) {
                     outdated.add(output.prepare(name));
-                    console.note("banyan: deleting " + name + ", which belongs to another commit");
+                    console.notice("deleting " + name + ", which belongs to another commit");
                 }
             }
         }

@@ -107,7 +107,7 @@ final class ListOptions {
         try (OriginClient origin = OriginClient.of(node.originSettingsOrDefaults())) {
             HubSnapshot snapshot = new HubClient(console, origin, endpoint, authorized, reference)
                     .snapshot(FilePatterns.pathFilter(include, exclude));
-            console.note("banyan: selected " + snapshot.selected().size() + " of "
+            console.notice("selected " + snapshot.selected().size() + " of "
                     + snapshot.files().size() + " files of " + snapshot);
             return snapshot;
         }

@@ -75,7 +75,7 @@ final class ListRunner {
                 succeededCount.incrementAndGet();
                 draw();
             } catch (CommandFailedException | IllegalArgumentException e) {
-                console.error(entries.get(index).label() + ": " + e.getMessage());
+                console.notice(entries.get(index).label() + ": " + e.getMessage());
             } catch (RuntimeException e) {
                 unexpected = unexpected == null ? e : unexpected;
             }

@@ -88,7 +88,7 @@ public final class MirrorCommand extends BaseCommand {
             ClientSetup.generate(client, settings, caFile, Path.of("/etc")).forEach(console::printExact);
         } else if (client == ClientSetup.Client.CONTAINERD) {
             changeContainerd(writeDirectory, setup -> setup.write(settings, caFile));
-            RuntimeSurvey.warningIfUnused(writeDirectory, Path.of("/")).ifPresent(console::error);
+            RuntimeSurvey.warningIfUnused(writeDirectory, Path.of("/")).ifPresent(console::notice);
         } else {
             throw CommandFailedException.usage(
                     "--write is supported only for containerd, whose mirrors have files of their own");
@@ -104,7 +104,7 @@ public final class MirrorCommand extends BaseCommand {
             throw CommandFailedException.usage("DIR is empty; name containerd's config_path");
         }
         try {
-            change.apply(new ContainerdSetup(directory, console::print, console::error));
+            change.apply(new ContainerdSetup(directory, console::print, console::notice));
         } catch (IOException e) {
             throw new CommandFailedException(
                     ContainerdSetup.describeFailure(e) + (Files.isWritable(directory) ? "" : "; run this as root"), e);

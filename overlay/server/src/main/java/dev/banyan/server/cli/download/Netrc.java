@@ -47,7 +47,7 @@ final class Netrc {
             boolean isAbsent = named.isEmpty() && !Files.exists(file);
             return parse(isAbsent ? "" : TextFile.read(file, BYTES_MAX));
         } catch (IOException e) {
-            console.note("banyan: ignoring " + file + ", which cannot be read: " + SecretFiles.reason(e));
+            console.notice("ignoring " + file + ", which cannot be read: " + SecretFiles.reason(e));
             return parse("");
         }
     }

@@ -74,7 +74,7 @@ final class NodeSource implements ContentSource {
         Optional<String> bypassReason = header(response, FetchHeaders.BYPASS);
         if (bypassReason.isPresent() && !hasReportedBypass) {
             hasReportedBypass = true;
-            console.note("banyan: this download is not shared with other members: " + bypassReason.get());
+            console.notice("this download is not shared with other members: " + bypassReason.get());
         }
         long bytes = Long.parseLong(header(response, FetchHeaders.BYTES).orElse("-1"));
         Optional<String> entry = header(response, FetchHeaders.CACHE_ENTRY);

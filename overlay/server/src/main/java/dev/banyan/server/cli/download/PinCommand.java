@@ -53,8 +53,7 @@ public final class PinCommand extends AdminCommand {
                     .forEach(pin ->
                             holders.computeIfAbsent(pin, _ -> new ArrayList<>()).add(member));
             if (listing.omitted() > 0) {
-                console.note("banyan: " + member + " has " + listing.omitted()
-                        + " more pins; narrow the list with a prefix");
+                console.notice(member + " has " + listing.omitted() + " more pins; narrow the list with a prefix");
             }
         });
         Table<Pins.Summary> table = new Table<>(holders.keySet())
@@ -95,7 +94,7 @@ public final class PinCommand extends AdminCommand {
 
     private void requireAllResponded(List<String> unsupported, List<String> unreported) {
         if (!unsupported.isEmpty()) {
-            console.note("banyan: skipped " + Format.names(unsupported) + ": an earlier release, which has no pins");
+            console.notice("skipped " + Format.names(unsupported) + ": an earlier release, which has no pins");
         }
         if (!unreported.isEmpty()) {
             throw new CommandFailedException(

@@ -303,7 +303,7 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
         Optional<PinReport.Added> pin = storage.pin(request);
         pin.ifPresentOrElse(
                 added -> notePinned(name, added),
-                () -> console.note("banyan: not pinned: the node runs an earlier release; upgrade or restart it"));
+                () -> console.notice("not pinned: the node runs an earlier release; upgrade or restart it"));
         transfers.run();
         if (pin.isEmpty()) {
             return;
@@ -330,7 +330,7 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
     private void notePinned(String name, PinReport.Added pin) {
         if (!pin.members().isEmpty()) {
             int percent = Collections.max(pin.members().values());
-            console.note("banyan: pinned on " + Format.count(pin.members().size(), "member", "members")
+            console.notice("pinned on " + Format.count(pin.members().size(), "member", "members")
                     + " until 'banyan pin remove "
                     + ShellWord.of(name) + node.asArguments() + "'"
                     + (percent < WARNING_PERCENT
@@ -338,7 +338,7 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
                             : "; pins take up to " + percent + "% of a cache, and other downloads share the rest"));
         }
         if (!pin.unsupported().isEmpty()) {
-            console.note("banyan: not pinned on " + Format.names(pin.unsupported())
+            console.notice("not pinned on " + Format.names(pin.unsupported())
                     + ": an earlier release, which may evict the content");
         }
     }
@@ -387,7 +387,7 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
                         options,
                         recipients,
                         recipientCount,
-                        () -> console.note("banyan: waiting for a download of this file that is already in progress"));
+                        () -> console.notice("waiting for a download of this file that is already in progress"));
     }
 
     private void preload(ImageName image, FetchOptions options) {
@@ -396,20 +396,19 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
         }
         MirrorSettings mirror = node.mirror();
         if (mirror.registry(image.registry()).isEmpty()) {
-            console.note("banyan: this node does not mirror " + image.registry()
+            console.notice("this node does not mirror " + image.registry()
                     + ", so its clients pull from it directly; see banyan.mirror");
         }
         List<Platform> wantedPlatforms = platforms.isEmpty()
                 ? List.of(Platform.ofThisMachine())
                 : platforms.stream().map(Platform::parse).toList();
         AdminClient client = node.client();
-        StoredCredentials logins =
-                new StoredCredentials(System.getenv(), warning -> console.note("banyan: " + warning));
+        StoredCredentials logins = new StoredCredentials(System.getenv(), console::notice);
         try (OriginClient origin = OriginClient.of(node.originSettings())) {
             ImageRegistry registry = ImageRegistry.of(origin, image, mirror, options.headers(), logins);
             ImageRegistry.Contents contents = registry.contents(platforms.contains(ALL) ? List.of() : wantedPlatforms);
             if (!contents.omitted().isEmpty()) {
-                console.note("banyan: left out "
+                console.notice("left out "
                         + Format.names(contents.omitted().stream()
                                 .map(Platform::toString)
                                 .toList()) + "; add them with --platform, or use --platform all");

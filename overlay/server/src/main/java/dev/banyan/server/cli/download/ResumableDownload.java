@@ -63,7 +63,7 @@ final class ResumableDownload {
     /** Downloads the whole content, and returns where it came from, as in {@link ContentSource.Opened#from}. */
     String run(ContentSource initialSource) {
         ContentSource source = initialSource;
-        version = target.resume(url, console::note).orElse("");
+        version = target.resume(url, console::notice).orElse("");
         try {
             while (true) {
                 long startNanos = System.nanoTime();
@@ -145,7 +145,7 @@ final class ResumableDownload {
                                                 + ", and the total wait would exceed --timeout"),
                         failure));
         if (!retryAfterText.isEmpty()) {
-            console.note("banyan: retrying after " + retryAfterText + ", as the origin requests");
+            console.notice("retrying after " + retryAfterText + ", as the origin requests");
         }
         Waiting.pause(wait);
     }
@@ -156,7 +156,7 @@ final class ResumableDownload {
             throw new CommandFailedException(problem + "; repeat the command");
         }
         closeProgress();
-        console.note("banyan: " + problem + "; starting again");
+        console.notice(problem + "; starting again");
         target.restart();
     }
 

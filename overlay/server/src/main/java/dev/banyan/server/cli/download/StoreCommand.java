@@ -84,7 +84,7 @@ public final class StoreCommand extends AdminCommand {
                             StorageText.of(usage, console.resultColumns()).forEach(console::print));
         }
         if (!report.absent().isEmpty()) {
-            console.note("banyan: unreachable: " + Format.names(report.absent()));
+            console.notice("unreachable: " + Format.names(report.absent()));
         }
         if (!report.unreported().isEmpty()) {
             throw new CommandFailedException(
@@ -169,8 +169,7 @@ public final class StoreCommand extends AdminCommand {
                     .toList());
         } else if (items.isEmpty()) {
             console.print("the cache is empty");
-            console.note(
-                    "banyan: 'banyan store usage" + node.asArguments() + "' shows versions, images and other content");
+            console.notice("'banyan store usage" + node.asArguments() + "' shows versions, images and other content");
         } else {
             console.print(new Table<>(items)
                     .name(

@@ -61,7 +61,7 @@ public final class AdoptCommand extends AdminCommand implements Runnable {
             if (!issuerDirectory.exists()) {
                 IdentityDirectory.in(node.stateDirectory())
                         .issuer()
-                        .ifPresent(former -> console.error("warning: this node takes over from the issuer at "
+                        .ifPresent(former -> console.notice("warning: this node takes over from the issuer at "
                                 + String.join(", ", former.addresses())
                                 + "; stop that one, and remove the directory 'issuer' in its state directory"));
             }

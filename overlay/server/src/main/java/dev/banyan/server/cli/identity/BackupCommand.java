@@ -35,7 +35,7 @@ public final class BackupCommand extends AdminCommand implements Runnable {
             IssuerBackup backup = IssuerBackup.take(node.file(), node.stateDirectory());
             write(backup);
             if (backup.hasIncludes()) {
-                console.error("warning: the backup lacks the files that " + node.file() + " includes; save them too");
+                console.notice("warning: the backup lacks the files that " + node.file() + " includes; save them too");
             }
         } catch (IOException e) {
             throw new CommandFailedException("cannot back up the issuer: " + describe(e), e);

@@ -91,7 +91,7 @@ public final class IdentityReset {
         }
         console.print("reset the identity in " + stateDirectory + "; received files are kept");
         if (certificate.isEmpty() && !banyan.optionalText("name").isEmpty()) {
-            console.error("warning: " + configFile + " sets the name " + banyan.optionalText("name")
+            console.notice("warning: " + configFile + " sets the name " + banyan.optionalText("name")
                     + "; change it if another machine has that name");
         }
         boolean isInstalled = NodeOptions.isInstalledFile(configFile);

@@ -131,7 +131,7 @@ public final class InitCommand extends BaseCommand implements Runnable {
                 : IssuerSettings.from(Section.at(setup.existingConfig(), "issuer"))
                         .certificateLifetime();
         if (issuer.exists()) {
-            console.error("warning: reusing the CA and the tokens in " + issuer.path()
+            console.notice("warning: reusing the CA and the tokens in " + issuer.path()
                     + "; for a new CA, remove that directory and "
                     + setup.identity().path() + ", and run this again");
         }

@@ -113,7 +113,7 @@ public final class JoinCommand extends BaseCommand implements Runnable {
         // Rejects an invalid --address before anything is created or contacted.
         setup.linkSettings();
         JoinRoute routeChooser =
-                new JoinRoute(configuredLink, Optional.ofNullable(proxy), System.getenv(), console::error);
+                new JoinRoute(configuredLink, Optional.ofNullable(proxy), System.getenv(), console::notice);
         IdentityDirectory identity = setup.identity();
         try (Closeable ignored = setup.lock()) {
             boolean isNew = !identity.hasCertificate();
@@ -147,14 +147,14 @@ public final class JoinCommand extends BaseCommand implements Runnable {
                             identity.enrolmentSettings().getString("name"),
                             setup.declaration(link),
                             remainingTimeout,
-                            console::error);
+                            console::notice);
                 }
             }
             routeChooser.store(identity, route);
             setup.writeConfig(link, isNew, List.of());
             if (route.proxy().isPresent()
                     && !identity.enrolmentSettings().getString("role").equals("edge")) {
-                console.error(
+                console.notice(
                         "warning: only links use the proxy; a core node also needs direct connections to the other core nodes");
             }
             return new Outcome(needsCertificate, JoinRoute.describe(route, token.issuer()));
@@ -180,7 +180,7 @@ public final class JoinCommand extends BaseCommand implements Runnable {
         String name = setup.givenName().orElseGet(() -> LocalMachine.defaultNodeName(link.advertisedHost()));
         Declaration declaration = setup.declaration(link);
         try {
-            setup.identity().join(token, route, name, declaration, remainingTimeout, console::error);
+            setup.identity().join(token, route, name, declaration, remainingTimeout, console::notice);
         } catch (EnrolException e) {
             if (e.kind() != EnrolResponse.Cause.NAME_TAKEN
                     || setup.givenName().isPresent()
@@ -190,8 +190,8 @@ public final class JoinCommand extends BaseCommand implements Runnable {
             // Probably a second node on this machine.
             String fallbackName = LocalMachine.sanitizedName(
                     name + "-" + declaration.linkAddress().replaceFirst(":7360$", ""));
-            console.error("the name " + name + " is taken; using " + fallbackName);
-            setup.identity().join(token, route, fallbackName, declaration, remainingTimeout, console::error);
+            console.notice("the name " + name + " is taken; using " + fallbackName);
+            setup.identity().join(token, route, fallbackName, declaration, remainingTimeout, console::notice);
         }
     }
 

@@ -70,9 +70,9 @@ public final class RestoreCommand extends AdminCommand implements Runnable {
             console.print("  config: " + config + (wroteConfig ? " (from the backup)" : " (unchanged)"));
             if (!wroteConfig) {
                 writtenConfig.ifPresent(
-                        copy -> console.error("warning: the backup has other settings; compare them in " + copy));
+                        copy -> console.notice("warning: the backup has other settings; compare them in " + copy));
             } else if (backup.hasIncludes()) {
-                console.error("warning: the backup lacks the files that " + config + " includes; restore them too");
+                console.notice("warning: the backup lacks the files that " + config + " includes; restore them too");
             }
             warnOfTokens(backup, IssuerDirectory.in(state));
             warnIfAddressNotLocal(config);
@@ -96,7 +96,7 @@ public final class RestoreCommand extends AdminCommand implements Runnable {
     private void warnIfAddressNotLocal(Path config) {
         String host = NodeConfig.readWithoutJoinState(config).getString("banyan.link.host");
         if (Hosts.isUnassignedAddress(host)) {
-            console.error("warning: this machine does not have the issuer's address " + host
+            console.notice("warning: this machine does not have the issuer's address " + host
                     + "; assign it, or move the issuer with '" + NodeSetup.launcherCommand() + " init --address HOST"
                     + (NodeOptions.isInstalledFile(config)
                             ? ""
@@ -107,7 +107,7 @@ public final class RestoreCommand extends AdminCommand implements Runnable {
 
     private void warnOfTokens(IssuerBackup backup, IssuerDirectory issuer) throws IOException {
         if (backup.hasTokens() && issuer.tokens().isEmpty()) {
-            console.error(
+            console.notice(
                     "warning: the join tokens were not restored, because they may have been deleted or used up since;"
                             + " create new ones, or repeat this with --with-tokens before you start the node");
         }
@@ -118,7 +118,7 @@ public final class RestoreCommand extends AdminCommand implements Runnable {
             }
         }
         if (!valid.isEmpty()) {
-            console.error("warning: these tokens are valid, even if they were deleted or used up after the backup: "
+            console.notice("warning: these tokens are valid, even if they were deleted or used up after the backup: "
                     + Format.names(valid) + "; check 'banyan token list" + node.asArguments()
                     + "' before you start the node");
         }

@@ -209,7 +209,7 @@ public final class RevokeCommand extends AdminCommand implements Runnable {
         }
         if (!issuer.exists()
                 && IdentityDirectory.in(node.stateDirectory()).issuer().isPresent()) {
-            console.error(
+            console.notice(
                     "warning: if " + revocation.name()
                             + " has renewed its certificate since the export, its new key is revoked only when the issuer has received this revocation");
         }
@@ -265,7 +265,7 @@ public final class RevokeCommand extends AdminCommand implements Runnable {
                         + " is known; check the name with 'banyan member list', or pass --force");
             }
         } catch (IOException e) {
-            console.error("warning: the key and the token of " + target
+            console.notice("warning: the key and the token of " + target
                     + " are unknown, so its certificates are revoked by date, and you must remove its token: "
                     + e.getMessage());
         }

@@ -79,13 +79,12 @@ public final class ImageCommand extends BaseCommand {
                 .orElseThrow(() -> new CommandFailedException(
                         nameOnNode + " has not been pushed; 'banyan image list' shows the images"));
         PushReport report = client.status(found.push(), found.digest().equals(nameOnNode.reference()));
-        report.notes().forEach(note -> console.note("banyan: " + note));
+        report.notes().forEach(console::notice);
         if (json) {
             console.printJson(report);
         } else {
             report.images()
-                    .forEach(one ->
-                            console.note("banyan: status of " + ImageText.name(one) + ImageText.selectorClause(one)));
+                    .forEach(one -> console.notice("status of " + ImageText.name(one) + ImageText.selectorClause(one)));
             ImageText.members(report.members()).forEach(console::print);
         }
         Set<String> onlineStates = report.members().stream()

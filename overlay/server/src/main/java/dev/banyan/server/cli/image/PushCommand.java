@@ -101,7 +101,7 @@ final class PushCommand extends AdminCommand implements Runnable {
         TargetOptions.selector(where).ifPresent(it -> LabelCheck.checkBeforeStoring(it, console, admin));
         ImageClient client = admin.images();
         PushReport pushed = client.push(archive, file.toString().equals("-") ? "stdin" : file.toString(), request);
-        pushed.notes().forEach(note -> console.note("banyan: " + note));
+        pushed.notes().forEach(console::notice);
         if (!json) {
             pushed.images()
                     .forEach(one ->
@@ -119,7 +119,7 @@ final class PushCommand extends AdminCommand implements Runnable {
                         admin.remainingWait(waitArguments.limit()));
         List<String> notes = new ArrayList<>(pushed.notes());
         if (!detach) {
-            lastReport.notes().forEach(note -> console.note("banyan: " + note));
+            lastReport.notes().forEach(console::notice);
             notes.addAll(lastReport.notes());
         }
         if (json) {
@@ -127,11 +127,11 @@ final class PushCommand extends AdminCommand implements Runnable {
                     new PushReport(pushed.images(), pushed.expired(), notes, progress.members(), lastReport.savings()));
         } else {
             ImageText.members(progress.members()).forEach(console::print);
-            SavingsText.of(lastReport.savings()).ifPresent(text -> console.note("banyan: " + text));
+            SavingsText.of(lastReport.savings()).ifPresent(console::notice);
         }
         String author = pushed.images().getFirst().author();
         if (progress.isOnlyOn(author)) {
-            console.note("banyan: warning: only " + author
+            console.notice("warning: only " + author
                     + " has the image, so other members can catch up only while it runs; check 'banyan member list'");
         }
         Optional<String> failure = progress.failure(maxFailures);

@@ -112,7 +112,7 @@ public final class PodCommand extends BaseCommand {
         KubernetesApi api = ApiServerClient.forThisPod();
         String path = "/apis/apps/v1/namespaces/" + namespace + "/daemonsets/" + name;
         retryUntilDone(() -> reasonIfUnready(api.get(path).path("status")), CLEANUP_TIMEOUT)
-                .ifPresent(reason -> console.error("warning: gave up " + reason));
+                .ifPresent(reason -> console.notice("warning: gave up " + reason));
     }
 
     private static Optional<String> reasonIfUnready(JsonNode status) {

@@ -69,10 +69,9 @@ public final class LoginCommand extends BaseCommand implements Runnable {
         console.print("logged in to " + node.client().address() + " with the grant "
                 + node.token().grant() + "; the token is in " + login.file());
         if (console.environment().containsKey(AccessToken.VARIABLE)) {
-            console.note(
-                    "banyan: " + AccessToken.VARIABLE + " is set and takes precedence; unset it to use this login");
+            console.notice(AccessToken.VARIABLE + " is set and takes precedence; unset it to use this login");
         } else if (choice.hasLocalNode()) {
-            console.note("banyan: commands still use the node on this machine; to use this login, run 'export "
+            console.notice("commands still use the node on this machine; to use this login, run 'export "
                     + AccessToken.VARIABLE + "=$(banyan login --print)'");
         }
     }

@@ -75,7 +75,7 @@ public final class AnswerCommand extends AdminCommand implements Runnable {
         requireProgram();
         QueryClient client = node.client().queries();
         LineStream queries = client.listen(topic, permittedAskers);
-        console.note("banyan: responding to queries on " + topic);
+        console.notice("responding to queries on " + topic);
         queries.forEach(line -> {
             respond(client, Json.read(line, QuestionLine.class));
             return true;
@@ -95,11 +95,11 @@ public final class AnswerCommand extends AdminCommand implements Runnable {
         try {
             client.respond(query.id(), runProgram(query.question()));
         } catch (CommandFailedException failure) {
-            console.note("banyan: cannot respond: " + failure.getMessage());
+            console.notice("cannot respond: " + failure.getMessage());
             try {
                 client.fail(query.id(), String.valueOf(failure.getMessage()));
             } catch (CommandFailedException e) {
-                console.note("banyan: cannot report the failure to the querying member: " + e.getMessage());
+                console.notice("cannot report the failure to the querying member: " + e.getMessage());
             }
         }
     }

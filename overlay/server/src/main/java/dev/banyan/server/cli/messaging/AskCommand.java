@@ -89,17 +89,16 @@ public final class AskCommand extends AdminCommand implements Runnable {
             console.printJson(report);
         } else {
             if (askedCount > Listing.ROWS_MAX) {
-                console.note("banyan: " + report.answers().size() + " of " + askedCount + " members responded");
+                console.notice(report.answers().size() + " of " + askedCount + " members responded");
             }
             lines(report.answers(), "", listing).forEach(console::print);
         }
-        lines(report.failures(), "banyan: failed on ", listing).forEach(console::note);
+        lines(report.failures(), "failed on ", listing).forEach(console::notice);
         if (!withoutResponder.isEmpty()) {
-            console.note("banyan: no response from " + listing.names(withoutResponder));
+            console.notice("no response from " + listing.names(withoutResponder));
         }
         if (!report.silent().isEmpty()) {
-            console.note(
-                    "banyan: no response within " + Durations.format(timeout) + ": " + listing.names(report.silent()));
+            console.notice("no response within " + Durations.format(timeout) + ": " + listing.names(report.silent()));
         }
         if (report.answers().isEmpty()) {
             throw new CommandFailedException(explainNoResponses(report));

@@ -49,7 +49,7 @@ final class PositionSaver implements AutoCloseable {
             suppressesWarning = false;
         } catch (CommandFailedException e) {
             if (!suppressesWarning) {
-                console.note("banyan: warning: the position was not saved: " + e.getMessage());
+                console.notice("warning: the position was not saved: " + e.getMessage());
             }
             suppressesWarning = true;
         }

@@ -133,7 +133,7 @@ public final class PublishCommand extends AdminCommand implements Runnable {
         PublishReport report = client.topics()
                 .publish(topic, path == null ? argumentOrStdin() : fileContent(path), parameters, this::printAck);
         long published = Objects.requireNonNull(report.published());
-        console.note("banyan: published " + published + (published == 1 ? " message" : " messages") + " on " + topic);
+        console.notice("published " + published + (published == 1 ? " message" : " messages") + " on " + topic);
     }
 
     private Map<String, String> parameters() {

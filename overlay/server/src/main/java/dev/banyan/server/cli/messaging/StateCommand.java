@@ -46,7 +46,7 @@ public final class StateCommand extends AdminCommand {
         if (json) {
             console.printJson(tables);
         } else if (tables.isEmpty()) {
-            console.note("banyan: there are no tables; create one with 'banyan state put TABLE VALUE'");
+            console.notice("there are no tables; create one with 'banyan state put TABLE VALUE'");
         } else {
             tables.forEach(console::print);
         }
@@ -83,7 +83,7 @@ public final class StateCommand extends AdminCommand {
         } else if (json) {
             console.printJson(values);
         } else if (values.isEmpty()) {
-            console.note("banyan: no member has a value in table " + table);
+            console.notice("no member has a value in table " + table);
         } else {
             Instant now = Instant.now();
             console.print(new Table<>(values)
@@ -129,7 +129,7 @@ public final class StateCommand extends AdminCommand {
         }
         node.client().state().put(table, text);
         if ("-".equals(value)) {
-            console.note("banyan: stored the text '-'; to read the value from stdin, use --file - instead");
+            console.notice("stored the text '-'; to read the value from stdin, use --file - instead");
         }
     }
 

@@ -182,7 +182,7 @@ public final class SubscribeCommand extends AdminCommand implements Runnable {
     }
 
     public SubscribeCommand(Signals signals) {
-        this.stopSignal = new SubscriptionStop(text -> console.error(text), signals);
+        this.stopSignal = new SubscriptionStop(text -> console.notice(text), signals); // the console is not set yet
     }
 
     @Override
@@ -217,7 +217,7 @@ public final class SubscribeCommand extends AdminCommand implements Runnable {
                             e);
                 }
                 // The node redelivers the message on the next connection, or moves it to the dead-letter topic.
-                console.note("banyan: " + e.getMessage());
+                console.notice(e.getMessage());
             }
         }
     }
@@ -262,7 +262,7 @@ public final class SubscribeCommand extends AdminCommand implements Runnable {
             }
             if (isConnectionReady || !reason.get().equals(reportedReason)) {
                 reportedReason = reason.get();
-                console.note("banyan: " + reportedReason + "; reconnecting");
+                console.notice(reportedReason + "; reconnecting");
             }
             delay = isConnectionReady ? RETRY_MIN : Collections.min(List.of(delay.multipliedBy(2), RETRY_MAX));
             isConnectionReady = false;
@@ -334,7 +334,7 @@ public final class SubscribeCommand extends AdminCommand implements Runnable {
         if (pattern) {
             parameters.put("pattern", "true");
         } else if (durable == null && topic.matches("(.*\\.)?[*>](\\..*)?")) {
-            console.note("banyan: '" + topic + "' is taken as the name of one topic; add --pattern for wildcards");
+            console.notice("'" + topic + "' is taken as the name of one topic; add --pattern for wildcards");
         }
         if (durable != null) {
             parameters.put("durable", durable);
@@ -391,8 +391,7 @@ public final class SubscribeCommand extends AdminCommand implements Runnable {
     private void finish(PositionSaver saver) {
         isFinished = true;
         if (!console.outFailed() && !printed.awaitReader(LONG_STALL_TIMEOUT)) {
-            console.note(
-                    "banyan: warning: the last messages have not been read from stdout, and will be delivered again");
+            console.notice("warning: the last messages have not been read from stdout, and will be delivered again");
         }
         if (fatalGapCause == null) {
             saver.end();
@@ -450,14 +449,14 @@ public final class SubscribeCommand extends AdminCommand implements Runnable {
         try {
             AdminClient admin = node.client();
             if (!admin.status().place().attached()) {
-                console.note("banyan: waiting for this node to join the tree; see 'banyan doctor'");
+                console.notice("waiting for this node to join the tree; see 'banyan doctor'");
             } else if (isReplaying) {
                 List<String> offline = admin.durableTopics().stores().stream()
                         .filter(store -> !store.online())
                         .map(DurableReport.StoringNode::node)
                         .toList();
                 if (!offline.isEmpty()) {
-                    console.note("banyan: offline stores: " + Format.names(offline)
+                    console.notice("offline stores: " + Format.names(offline)
                             + "; the replay waits for those of this topic for up to banyan.topic.store-wait");
                 }
             }
@@ -487,19 +486,19 @@ public final class SubscribeCommand extends AdminCommand implements Runnable {
         } else if (isMessage) {
             print(event.value() != null ? event.value() : Objects.requireNonNullElse(event.base64(), ""));
         } else if (TopicLine.READY.equals(event.type())) {
-            console.note("banyan: subscribed to " + topic);
+            console.notice("subscribed to " + topic);
         } else if (TopicLine.REPLAYED.equals(event.type())) {
-            console.note("banyan: end of the stored messages");
+            console.notice("end of the stored messages");
         } else if (Boolean.TRUE.equals(event.sparesStored())) {
-            console.note(
-                    "banyan: no store recorded the topic for a time; messages without a stored acknowledgement may be missing");
+            console.notice(
+                    "no store recorded the topic for a time; messages without a stored acknowledgement may be missing");
         } else if (TopicLine.INTERRUPTED.equals(event.cause())) {
-            console.note("banyan: the subscription was interrupted; messages may be missing");
+            console.notice("the subscription was interrupted; messages may be missing");
         } else if (TopicLine.GAP.equals(event.type())) {
-            console.note("banyan: messages " + event.from() + " to " + event.to() + " of " + event.publisher()
+            console.notice("messages " + event.from() + " to " + event.to() + " of " + event.publisher()
                     + " are missing (" + event.cause() + ")");
         } else if (TopicLine.ENDED.equals(event.type())) {
-            console.note("banyan: publisher " + event.publisher() + " ended (" + event.cause() + ")");
+            console.notice("publisher " + event.publisher() + " ended (" + event.cause() + ")");
         }
         return isMessage ? 1 : 0;
     }

@@ -63,7 +63,7 @@ public final class LabelCheck {
     static void warnOfUnknownLabels(Selector selector, List<MemberLine> members, Console console) {
         for (String name : selector.labelNames()) {
             if (members.stream().noneMatch(member -> member.labels().containsKey(name))) {
-                console.note("banyan: no member has a label named '" + name + "'; check the spelling in --where");
+                console.notice("no member has a label named '" + name + "'; check the spelling in --where");
             }
         }
     }

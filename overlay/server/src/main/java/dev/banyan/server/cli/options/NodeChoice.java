@@ -50,10 +50,10 @@ public record NodeChoice(Path config, Map<String, String> environment) {
             return Optional.of(nodeOfToken(console));
         }
         if (tokenText != null) {
-            console.note("banyan: using the node on this machine, because " + AccessToken.VARIABLE
+            console.notice("using the node on this machine, because " + AccessToken.VARIABLE
                     + (isNonBlank ? " is not an access token" : " is empty"));
         } else if (console.errIsTerminal()) {
-            console.note("banyan: using the node on this machine, not the stored login; to use that, run 'export "
+            console.notice("using the node on this machine, not the stored login; to use that, run 'export "
                     + AccessToken.VARIABLE + "=$(banyan login --print)'");
         }
         return Optional.empty();

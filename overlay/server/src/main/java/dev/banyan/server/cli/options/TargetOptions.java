@@ -122,7 +122,7 @@ public final class TargetOptions {
                 .filter(MemberLine::labelsKnown)
                 .forEach(member -> labelsByMember.put(member.name(), member.labels()));
         if (mixesLabelKeys) {
-            console.note("banyan: --to selects members with any of these labels; to require all of them, use --where "
+            console.notice("--to selects members with any of these labels; to require all of them, use --where "
                     + ShellWord.of(String.join(",", labels)));
         }
         selector.ifPresent(conditions ->
@@ -142,8 +142,7 @@ public final class TargetOptions {
                 throw new CommandFailedException("only " + self + " matches, and a node does not send to itself");
             }
         }
-        console.note(
-                "banyan: selected " + Format.count(chosen.size(), "member", "members") + ": " + Format.names(chosen));
+        console.notice("selected " + Format.count(chosen.size(), "member", "members") + ": " + Format.names(chosen));
         return chosen;
     }
 
@@ -167,8 +166,8 @@ public final class TargetOptions {
                 .filter(name -> !labelsByMember.containsKey(name) && (toEntries.isEmpty() || toEntries.contains(name)))
                 .toList();
         if (!unknown.isEmpty() && selector.matches(Map.of())) {
-            console.note("banyan: skipped " + Format.names(unknown)
-                    + ": labels unknown (the member is down or has just joined)");
+            console.notice(
+                    "skipped " + Format.names(unknown) + ": labels unknown (the member is down or has just joined)");
         }
     }
 }

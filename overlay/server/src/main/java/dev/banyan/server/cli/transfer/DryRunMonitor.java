@@ -26,11 +26,11 @@ final class DryRunMonitor {
 
     /** @throws CommandFailedException if the dry run fails, has no recipient, or a recipient would miss the file */
     void follow(AdminClient client, SendReport initial) {
-        initial.notes().forEach(note -> console.note("banyan: " + note));
+        initial.notes().forEach(console::notice);
         StallDetector stallDetector = new StallDetector();
         SendReport report = initial;
         while (!report.done()) {
-            stallDetector.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
+            stallDetector.check(System.nanoTime(), report).ifPresent(console::notice);
             Waiting.pause(POLL_INTERVAL);
             report = client.transfers().progress(initial.id());
         }

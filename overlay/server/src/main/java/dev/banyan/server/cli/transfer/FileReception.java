@@ -200,7 +200,7 @@ final class FileReception {
             Optional<String> groupMismatch = groupMismatch();
             if (!warned && groupMismatch.isPresent()) {
                 warned = true;
-                console.note("banyan: " + groupMismatch.get() + "; still waiting for a file");
+                console.notice(groupMismatch.get() + "; still waiting for a file");
             }
             requireTimeLeft(
                     () -> request.fileName().map(name -> name + " was not").orElse("no file was") + " sent to group "

@@ -159,7 +159,7 @@ public final class ReceiveCommand extends BaseCommand implements Runnable {
                 new FileReception.Request(group, Optional.ofNullable(file), directory, timeout, !edgeSeeds.isEmpty());
         Section.at(settings.config(), "banyan").optionalPath("state-directory").ifPresent(ServiceFiles::refuseRoot);
         try (Overlay node = starter.apply(settings)) {
-            console.note("banyan: " + node.name() + " is joining group " + group + " through "
+            console.notice(node.name() + " is joining group " + group + " through "
                     + String.join(", ", seeds.isEmpty() ? edgeSeeds : seeds));
             return new FileReception(console, node, request, staging, receivedSignal).receive();
         }
@@ -191,7 +191,7 @@ public final class ReceiveCommand extends BaseCommand implements Runnable {
         try {
             RecursiveDelete.delete(staging);
         } catch (IOException e) {
-            console.note("banyan: cannot remove " + staging + ": " + e);
+            console.notice("cannot remove " + staging + ": " + e);
         }
     }
 

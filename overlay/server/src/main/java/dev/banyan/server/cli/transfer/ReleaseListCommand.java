@@ -75,8 +75,7 @@ public final class ReleaseListCommand extends AdminCommand implements Runnable {
                         .thenComparing(Row::latestSince, Comparator.reverseOrder()))
                 .toList();
         if (rows.isEmpty()) {
-            console.note(
-                    "banyan: no member has received " + (name == null ? "a directory" : "a directory named " + name));
+            console.notice("no member has received " + (name == null ? "a directory" : "a directory named " + name));
         } else {
             console.print(new Table<>(rows)
                     .name("directory", row -> row.first().name())
@@ -93,7 +92,7 @@ public final class ReleaseListCommand extends AdminCommand implements Runnable {
                 .sorted()
                 .forEach(directory -> noteDifferences(directory, report));
         if (!report.silent().isEmpty()) {
-            console.note("banyan: no response from " + formatNames(report.silent()));
+            console.notice("no response from " + formatNames(report.silent()));
         }
     }
 
@@ -125,12 +124,12 @@ public final class ReleaseListCommand extends AdminCommand implements Runnable {
                 > 1;
         membersByCurrentVersion.forEach((id, members) -> {
             if (isTie || members.size() < largestCount) {
-                console.note("banyan: " + directory + " is at version " + VersionId.abbreviate(id) + " on "
-                        + formatNames(members));
+                console.notice(
+                        directory + " is at version " + VersionId.abbreviate(id) + " on " + formatNames(members));
             }
         });
         if (!lacking.isEmpty()) {
-            console.note("banyan: " + directory + " is not on " + formatNames(List.copyOf(lacking)));
+            console.notice(directory + " is not on " + formatNames(List.copyOf(lacking)));
         }
     }
 

@@ -92,7 +92,7 @@ public final class RollbackCommand extends AdminCommand implements Runnable {
         client.setWaitLimit(waitArguments.limit());
         if (deploymentArguments.appliesTo(client, name, targets)) {
             if (!waitTarget.isAll() && !waitTarget.isNone()) {
-                console.note("banyan: " + name + " is a deployment, so --wait " + waitTarget.members()
+                console.notice(name + " is a deployment, so --wait " + waitTarget.members()
                         + " waits for all of its members; use --timeout or --detach to return earlier");
             }
             DeploymentClient deployments = client.deployments();

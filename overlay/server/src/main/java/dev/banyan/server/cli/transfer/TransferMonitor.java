@@ -87,12 +87,12 @@ public final class TransferMonitor {
         if (initial.rollbackVersion() != null) {
             String line = initial.fileName() + ": rolling back to version " + shortVersion(initial);
             if (json || waitTarget.isNone()) {
-                console.note("banyan: " + line);
+                console.notice(line);
             } else {
                 console.print(line);
             }
         }
-        initial.notes().forEach(note -> console.note("banyan: " + note));
+        initial.notes().forEach(console::notice);
         SendReport report = waitTarget.isNone() ? initial : withCrossSite(client, watcher.get());
         printNewNotes(console, initial, report);
         if (json) {
@@ -116,9 +116,7 @@ public final class TransferMonitor {
 
     /** Prints the notes that were added while the transfer ran. */
     static void printNewNotes(Console console, SendReport initial, SendReport last) {
-        last.notes().stream()
-                .filter(note -> !initial.notes().contains(note))
-                .forEach(note -> console.note("banyan: " + note));
+        last.notes().stream().filter(note -> !initial.notes().contains(note)).forEach(console::notice);
     }
 
     /** Adds the traffic between sites to the report. The figure is only informative, so a failure to get it does not fail the command. */
@@ -129,7 +127,7 @@ public final class TransferMonitor {
         try {
             return report.withCrossSite(client.transfers().links(report.id()).crossSite());
         } catch (CommandFailedException e) {
-            console.note("banyan: the traffic between sites is unknown: " + e.getMessage());
+            console.notice("the traffic between sites is unknown: " + e.getMessage());
             return report;
         }
     }
@@ -182,7 +180,7 @@ public final class TransferMonitor {
                     || waitTimeout.filter(time -> waited.compareTo(time) >= 0).isPresent()) {
                 return report;
             }
-            stallDetector.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
+            stallDetector.check(System.nanoTime(), report).ifPresent(console::notice);
             Waiting.pause(Duration.ofNanos(Math.max(0, nextPollNanos - System.nanoTime())));
             nextPollNanos = System.nanoTime()
                     + Math.min(POLL_INTERVAL_MAX.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_DIVISOR);
@@ -212,11 +210,11 @@ public final class TransferMonitor {
         boolean enough = (allVerified(report) && report.succeededCount() == report.members())
                 || report.succeededCount() >= waitTarget.members();
         console.printStyled(enough ? "fg(green)" : "fg(red)", line);
-        CrossSiteText.of(report.crossSite()).ifPresent(text -> console.note("banyan: " + text));
+        CrossSiteText.of(report.crossSite()).ifPresent(console::notice);
         if (allVerified(report) && report.fileBytes() > INLINE_BYTES_MAX && allHadContent(report)) {
-            console.note("banyan: no data was sent: the recipients already had this content");
+            console.notice("no data was sent: the recipients already had this content");
         } else {
-            SavingsText.of(report.savings()).ifPresent(text -> console.note("banyan: " + text));
+            SavingsText.of(report.savings()).ifPresent(console::notice);
         }
         List<List<String>> rows = new ArrayList<>();
         report.missing().forEach(m -> rows.add(List.of(m.member(), m.outcome(), m.detail())));
