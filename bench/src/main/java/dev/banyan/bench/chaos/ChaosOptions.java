@@ -39,7 +39,6 @@ import picocli.CommandLine.Option;
 public record ChaosOptions(
         @Option(
                 names = "--seed",
-                paramLabel = "N",
                 description =
                         "Determines the faults and their order, but not the timing of the nodes (default: random).")
         @Nullable
@@ -55,7 +54,6 @@ public record ChaosOptions(
 
         @Option(
                 names = "--nodes",
-                paramLabel = "N",
                 defaultValue = "8",
                 description = "Number of permanent nodes, 4 to 32 (default: ${DEFAULT-VALUE}).")
         int nodes,
@@ -69,7 +67,6 @@ public record ChaosOptions(
 
         @Option(
                 names = "--steady",
-                paramLabel = "N",
                 defaultValue = "0",
                 description =
                         "Never restart N of the nodes, and record their resources. A run of 50 minutes or more checks"

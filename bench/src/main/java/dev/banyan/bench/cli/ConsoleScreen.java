@@ -5,14 +5,7 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Progress;
 
 /** Prints the demo's output to stdout, or to stderr if stdout is reserved for JSON. */
-final class ConsoleScreen implements Screen {
-    private final Console console;
-    private final boolean toStderr;
-
-    ConsoleScreen(Console console, boolean toStderr) {
-        this.console = console;
-        this.toStderr = toStderr;
-    }
+record ConsoleScreen(Console console, boolean toStderr) implements Screen {
 
     @Override
     public void print(Tone tone, String line) {
@@ -39,20 +32,7 @@ final class ConsoleScreen implements Screen {
     }
 
     @Override
-    public Meter meter(String task, long totalBytes) {
-        return new ProgressMeter(console.progressOrLog(task, totalBytes, "in total"));
-    }
-
-    private record ProgressMeter(Progress progress) implements Meter {
-        @Override
-        public void update(long bytes, int complete, int receivers) {
-            progress.setRemark(complete + " of " + receivers + " complete");
-            progress.advanceTo(bytes);
-        }
-
-        @Override
-        public void close() {
-            progress.close();
-        }
+    public Progress progress(String task, long totalBytes) {
+        return console.progressOrLog(task, totalBytes, "in total");
     }
 }

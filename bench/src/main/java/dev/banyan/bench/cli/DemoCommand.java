@@ -1,9 +1,9 @@
 package dev.banyan.bench.cli;
 
 import dev.banyan.bench.demo.Demo;
-import dev.banyan.bench.demo.DemoException;
 import dev.banyan.bench.demo.DemoOptions;
 import dev.banyan.bench.demo.DemoOutcome;
+import dev.banyan.bench.harness.BenchException;
 import dev.banyan.bench.options.RecordOptions;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
@@ -61,7 +61,7 @@ final class DemoCommand extends BaseCommand implements Runnable {
     private DemoOutcome runDemo(DemoOptions options) {
         try {
             return new Demo(options, starter, OverlaySettings.load(), new ConsoleScreen(console, options.json())).run();
-        } catch (DemoException | OverlayException e) {
+        } catch (BenchException | OverlayException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
     }

@@ -1,14 +1,12 @@
 package dev.banyan.bench.demo;
 
+import dev.banyan.bench.harness.BenchException;
 import dev.banyan.overlay.base.digest.Sha256;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,20 +17,12 @@ import java.util.concurrent.Executors;
 /** Verifies the copies on disk by their SHA-256, independently of the results that the nodes report. */
 final class CopyVerifier {
     private static final int HASH_THREADS = 2;
-    private static final int READ_BYTES = 256 * 1024;
 
     private CopyVerifier() {}
 
     /** The SHA-256 of a file, in hex. */
     static String sha256(Path file) throws IOException {
-        MessageDigest digest = Sha256.create();
-        byte[] buffer = new byte[READ_BYTES];
-        try (InputStream in = Files.newInputStream(file)) {
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                digest.update(buffer, 0, read);
-            }
-        }
-        return HexFormat.of().formatHex(digest.digest());
+        return Sha256.hex(Files.newInputStream(file));
     }
 
     /**
@@ -40,7 +30,7 @@ final class CopyVerifier {
      *
      * @param copies the expected path of each copy, by node name
      * @return a description of each missing or corrupt copy, by node name
-     * @throws DemoException if the thread is interrupted
+     * @throws BenchException if the thread is interrupted
      */
     static Map<String, String> findDefects(Map<String, Path> copies, String sha256) {
         ExecutorService hashers =
@@ -58,7 +48,7 @@ final class CopyVerifier {
             });
             if (Thread.currentThread().isInterrupted()) {
                 // An interrupted demo deletes its copies, so a missing copy does not mean that its node failed.
-                throw new DemoException("the demo was interrupted");
+                throw new BenchException("the demo was interrupted");
             }
             return defects;
         } finally {

@@ -1,5 +1,6 @@
 package dev.banyan.bench.demo;
 
+import dev.banyan.bench.harness.BenchException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
@@ -39,12 +40,12 @@ final class Deadline {
     /**
      * Sleeps for {@code time}, or until the deadline if that is earlier.
      *
-     * @throws DemoException if the thread is interrupted
+     * @throws BenchException if the thread is interrupted
      */
     void pause(Duration time) {
         LockSupport.parkNanos(Math.min(time.toNanos(), remainingNanos()));
         if (Thread.currentThread().isInterrupted()) {
-            throw new DemoException("the demo was interrupted");
+            throw new BenchException("the demo was interrupted");
         }
     }
 }

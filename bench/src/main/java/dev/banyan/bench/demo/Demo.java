@@ -1,6 +1,7 @@
 package dev.banyan.bench.demo;
 
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.bench.harness.BenchException;
 import dev.banyan.bench.harness.ShutdownHook;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
@@ -75,7 +76,7 @@ public final class Demo {
      * Starts the nodes, sends the file while killing some nodes, and verifies the copies. Cleans up even if the
      * JVM shuts down during the run.
      *
-     * @throws DemoException if the transfer cannot start, because disk space is short, the file is unreadable, or a
+     * @throws BenchException if the transfer cannot start, because disk space is short, the file is unreadable, or a
      *     node does not start or attach
      */
     public DemoOutcome run() {
@@ -198,15 +199,15 @@ public final class Demo {
     private static long sizeOf(Path file) {
         try {
             if (!Files.isRegularFile(file)) {
-                throw new DemoException("cannot send " + file + ": not a regular file; specify another with --file");
+                throw new BenchException("cannot send " + file + ": not a regular file; specify another with --file");
             }
             if (!Files.isReadable(file)) {
-                throw new DemoException(
+                throw new BenchException(
                         "cannot send " + file + ": the file is not readable; specify another with --file");
             }
             return Files.size(file);
         } catch (IOException e) {
-            throw new DemoException("cannot send " + file + " (" + e + "); specify another with --file", e);
+            throw new BenchException("cannot send " + file + " (" + e + "); specify another with --file", e);
         }
     }
 
@@ -214,7 +215,7 @@ public final class Demo {
         try {
             return CopyVerifier.sha256(file);
         } catch (IOException e) {
-            throw new DemoException("cannot read " + file + " (" + e + "); specify another with --file", e);
+            throw new BenchException("cannot read " + file + " (" + e + "); specify another with --file", e);
         }
     }
 
@@ -222,7 +223,7 @@ public final class Demo {
         try {
             return digest.join();
         } catch (CompletionException e) {
-            throw e.getCause() instanceof DemoException known ? known : e;
+            throw e.getCause() instanceof BenchException known ? known : e;
         }
     }
 
@@ -247,7 +248,7 @@ public final class Demo {
     private static void removeQuietly(Workspace workspace) {
         try {
             workspace.close();
-        } catch (DemoException e) {
+        } catch (BenchException e) {
             return;
         }
     }

@@ -28,7 +28,6 @@ import picocli.CommandLine.Option;
 public record DemoOptions(
         @Option(
                 names = "--nodes",
-                paramLabel = "N",
                 defaultValue = "16",
                 description = "Number of nodes, including the source, 2 to 250 (default: ${DEFAULT-VALUE}).")
         int nodes,

@@ -1,5 +1,7 @@
 package dev.banyan.bench.demo;
 
+import dev.banyan.bench.live.Summary;
+
 /**
  * The figures that {@code banyan demo --json} prints.
  *
@@ -34,16 +36,12 @@ public record DemoReport(
         double stretchP50,
         double stretchP90,
         long longestStallMillis) {
-    private static final double ROUNDING_SCALE = 1000;
+    private static final int DIGITS = 3;
 
     public DemoReport {
-        seconds = rounded(seconds);
-        sourceCopies = rounded(sourceCopies);
-        stretchP50 = rounded(stretchP50);
-        stretchP90 = rounded(stretchP90);
-    }
-
-    private static double rounded(double value) {
-        return Math.round(value * ROUNDING_SCALE) / ROUNDING_SCALE;
+        seconds = Summary.round(seconds, DIGITS);
+        sourceCopies = Summary.round(sourceCopies, DIGITS);
+        stretchP50 = Summary.round(stretchP50, DIGITS);
+        stretchP90 = Summary.round(stretchP90, DIGITS);
     }
 }

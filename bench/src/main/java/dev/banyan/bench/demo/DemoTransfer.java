@@ -4,6 +4,7 @@ import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferStatus.State;
+import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.text.Format;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
@@ -72,8 +73,8 @@ final class DemoTransfer {
         ExecutorService killExecutor =
                 Executors.newFixedThreadPool(nodes.size(), new DefaultThreadFactory("demo-kill", true));
         long endNanos;
-        try (Screen.Meter meter = screen.meter("sending", fileBytes * (nodes.size() - 1))) {
-            endNanos = pollAndKill(transfer.id(), fileBytes, meter, killExecutor);
+        try (Progress progress = screen.progress("sending", fileBytes * (nodes.size() - 1))) {
+            endNanos = pollAndKill(transfer.id(), fileBytes, progress, killExecutor);
         } finally {
             killExecutor.shutdown();
         }
@@ -92,7 +93,7 @@ final class DemoTransfer {
     }
 
     /** Returns the {@link System#nanoTime} when the transfer had ended on all survivors, or the wait timed out. */
-    private long pollAndKill(String transferId, long fileBytes, Screen.Meter meter, ExecutorService killExecutor) {
+    private long pollAndKill(String transferId, long fileBytes, Progress progress, ExecutorService killExecutor) {
         Waits.Wait wait = waits.begin();
         long shownBytes = 0;
         while (true) {
@@ -104,7 +105,8 @@ final class DemoTransfer {
             shownBytes = Math.max(shownBytes, (long) (fraction * fileBytes * (nodes.size() - 1)));
             long completeCount =
                     statuses.stream().filter(s -> s.state() == State.COMPLETE).count();
-            meter.update(shownBytes, (int) completeCount, receivers.size());
+            progress.setRemark(completeCount + " of " + receivers.size() + " complete");
+            progress.advanceTo(shownBytes);
             long now = System.nanoTime();
             if (statuses.size() == receivers.size() && statuses.stream().allMatch(DemoTransfer::isTerminal)) {
                 return now;

@@ -1,5 +1,6 @@
 package dev.banyan.bench.demo;
 
+import dev.banyan.bench.harness.BenchException;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -50,7 +51,7 @@ final class Fleet implements AutoCloseable {
      * @param locations the locations of the nodes, with the source first
      * @param onJoined called for each node as soon as it has joined; on any thread, possibly concurrently
      * @return the nodes in the order of their locations
-     * @throws DemoException naming the nodes that did not start or join
+     * @throws BenchException naming the nodes that did not start or join
      */
     List<DemoNode> start(
             List<Location> locations,
@@ -81,7 +82,7 @@ final class Fleet implements AutoCloseable {
         return CompletableFuture.supplyAsync(
                 () -> {
                     if (closed) {
-                        throw new DemoException("the demo has ended");
+                        throw new BenchException("the demo has ended");
                     }
                     Overlay overlay = starter.apply(settings);
                     if (!register(overlay)) {
@@ -110,13 +111,13 @@ final class Fleet implements AutoCloseable {
         });
     }
 
-    /** @throws DemoException naming a node that failed, or all nodes that are still pending at the timeout */
+    /** @throws BenchException naming a node that failed, or all nodes that are still pending at the timeout */
     private static <T> void awaitAll(
             Map<Location, CompletableFuture<T>> futures, String step, String pendingState, Waits waits) {
         Waits.Wait wait = waits.begin();
         for (List<String> pending = pending(futures, step); !pending.isEmpty(); pending = pending(futures, step)) {
             if (wait.timedOut(pending, pendingState, pending)) {
-                throw new DemoException(wait.timeoutMessage(pendingState, pending));
+                throw new BenchException(wait.timeoutMessage(pendingState, pending));
             }
             wait.pause(POLL_INTERVAL);
         }
@@ -131,7 +132,7 @@ final class Fleet implements AutoCloseable {
                     pending.add(location.node());
                 }
             } catch (CompletionException e) {
-                throw new DemoException("node " + location.node() + " cannot " + step + ": " + messageOf(e), e);
+                throw new BenchException("node " + location.node() + " cannot " + step + ": " + messageOf(e), e);
             }
         });
         return pending;

@@ -1,10 +1,15 @@
 package dev.banyan.bench.demo;
 
+import dev.banyan.bench.harness.BenchException;
 import java.time.Duration;
 import java.util.List;
 
-/** Waits until all nodes are attached to the tree: before the transfer, and again after nodes are killed. */
-final class Formation {
+/**
+ * Waits until all nodes are attached to the tree: before the transfer, and again after nodes are killed.
+ *
+ * @param quietPeriod the time without a parent change after which the tree counts as stable
+ */
+record Formation(TreeHistory history, Duration quietPeriod, Waits waits) {
     private static final String NOT_ATTACHED = "not attached to the tree";
 
     /** Bounds the wait for a stable tree, because moves to better parents might never stop. */
@@ -13,28 +18,17 @@ final class Formation {
     /** Polls are infrequent, because each one queries every node. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private final TreeHistory history;
-    private final Duration quietPeriod;
-    private final Waits waits;
-
-    /** @param quietPeriod the time without a parent change after which the tree counts as stable */
-    Formation(TreeHistory history, Duration quietPeriod, Waits waits) {
-        this.history = history;
-        this.quietPeriod = quietPeriod;
-        this.waits = waits;
-    }
-
     /**
      * Waits until every node is attached below the source and known to the source. Then waits a limited time for the
      * tree to become stable; it is no error if it does not.
      *
-     * @throws DemoException naming the nodes that are not attached at the timeout
+     * @throws BenchException naming the nodes that are not attached at the timeout
      */
     void awaitWholeTree(List<DemoNode> nodes) {
         Waits.Wait wait = waits.begin();
         for (List<String> missing = unattached(nodes); !missing.isEmpty(); missing = unattached(nodes)) {
             if (wait.timedOut(List.<Object>of(missing, history.changes()), NOT_ATTACHED, missing)) {
-                throw new DemoException(wait.timeoutMessage(NOT_ATTACHED, missing));
+                throw new BenchException(wait.timeoutMessage(NOT_ATTACHED, missing));
             }
             wait.pause(POLL_INTERVAL);
         }

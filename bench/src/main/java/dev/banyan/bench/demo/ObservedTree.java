@@ -1,5 +1,6 @@
 package dev.banyan.bench.demo;
 
+import dev.banyan.bench.harness.BenchException;
 import dev.banyan.overlay.TreeSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class ObservedTree {
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new DemoException("the demo was interrupted", e);
+            throw new BenchException("the demo was interrupted", e);
         }
     }
 

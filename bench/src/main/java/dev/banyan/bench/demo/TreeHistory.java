@@ -91,19 +91,20 @@ final class TreeHistory {
             return;
         }
         NodeState state = stateOf(node);
-        if (event instanceof OverlayEvent.ChildAttached attached) {
-            state.childrenInEvents.add(attached.child());
-            state.children.add(attached.child());
-            childrenMax = Math.max(childrenMax, state.children.size());
-        } else if (event instanceof OverlayEvent.ChildDetached detached) {
-            state.childrenInEvents.add(detached.child());
-            state.children.remove(detached.child());
-        } else if (event instanceof OverlayEvent.Orphaned orphaned) {
-            lostParent(state, orphaned);
-        } else if (event instanceof OverlayEvent.ParentChanged changed) {
-            parentChanged(node, state, changed);
-        } else if (event instanceof OverlayEvent.Missed gap) {
-            missedEvents += gap.count();
+        switch (event) {
+            case OverlayEvent.ChildAttached attached -> {
+                state.childrenInEvents.add(attached.child());
+                state.children.add(attached.child());
+                childrenMax = Math.max(childrenMax, state.children.size());
+            }
+            case OverlayEvent.ChildDetached detached -> {
+                state.childrenInEvents.add(detached.child());
+                state.children.remove(detached.child());
+            }
+            case OverlayEvent.Orphaned orphaned -> lostParent(state, orphaned);
+            case OverlayEvent.ParentChanged changed -> parentChanged(node, state, changed);
+            case OverlayEvent.Missed gap -> missedEvents += gap.count();
+            default -> {}
         }
     }
 

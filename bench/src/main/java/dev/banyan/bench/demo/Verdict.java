@@ -11,22 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Verifies the copies on disk, and prints the result of the demo. */
-final class Verdict {
+/**
+ * Verifies the copies on disk, and prints the result of the demo.
+ *
+ * @param nodes all nodes, dead ones too, the source first
+ */
+record Verdict(DemoOptions options, List<DemoNode> nodes, TreeHistory history, Screen screen) {
     private static final int DIGEST_CHARS = 12;
-
-    private final DemoOptions options;
-    private final List<DemoNode> nodes;
-    private final TreeHistory history;
-    private final Screen screen;
-
-    /** @param nodes all nodes, dead ones too, the source first */
-    Verdict(DemoOptions options, List<DemoNode> nodes, TreeHistory history, Screen screen) {
-        this.options = options;
-        this.nodes = nodes;
-        this.history = history;
-        this.screen = screen;
-    }
 
     /**
      * Compares the copies with the original and prints the result.

@@ -123,7 +123,7 @@ final class Waits {
                             : "run the demo again when the machine is idle, or use fewer --nodes");
         }
 
-        /** @throws DemoException if the thread is interrupted */
+        /** @throws BenchException if the thread is interrupted */
         void pause(Duration time) {
             deadline.pause(time);
         }

@@ -1,7 +1,6 @@
 package dev.banyan.bench.distribute;
 
 import dev.banyan.bench.options.BenchOptions;
-import dev.banyan.bench.options.FileSizeConverter;
 import dev.banyan.bench.options.Require;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.tree.config.BitRate;
@@ -37,7 +36,6 @@ import picocli.CommandLine.Option;
 public record DistributeOptions(
         @Option(
                 names = "--members",
-                paramLabel = "N",
                 defaultValue = "8",
                 description = "Number of receiving hosts, 1 to 64 (default: ${DEFAULT-VALUE}).")
         int members,
@@ -51,7 +49,6 @@ public record DistributeOptions(
 
         @Option(
                 names = "--kill",
-                paramLabel = "N",
                 defaultValue = "0",
                 description = "Repeat the runs with N recipients killed in mid-transfer and restarted after the"
                         + " others have finished (default: ${DEFAULT-VALUE}).")
@@ -65,7 +62,6 @@ public record DistributeOptions(
 
         @Option(
                 names = "--sites",
-                paramLabel = "N",
                 defaultValue = "1",
                 description =
                         "Spread the hosts over N labelled sites, and count the copies that cross between them. --rate and --delay then"
@@ -85,13 +81,11 @@ public record DistributeOptions(
                 names = "--size",
                 paramLabel = "SIZE",
                 defaultValue = "32MiB",
-                converter = FileSizeConverter.class,
                 description = "File size, in bytes or with a unit such as 64MiB or 2GiB (default: ${DEFAULT-VALUE}).")
         long sizeBytes,
 
         @Option(
                 names = "--runs",
-                paramLabel = "N",
                 defaultValue = "3",
                 description =
                         "Measured transfers per system, 1 to 100; the median is reported (default: ${DEFAULT-VALUE}).")
@@ -99,7 +93,6 @@ public record DistributeOptions(
 
         @Option(
                 names = "--warm-ups",
-                paramLabel = "N",
                 defaultValue = "16",
                 description = "Maximum number of warm-up transfers, 0 to 100; warm-up ends when JIT compilation has"
                         + " settled. With 0, only fresh nodes are measured (default: ${DEFAULT-VALUE}).")

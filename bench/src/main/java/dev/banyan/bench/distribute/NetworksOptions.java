@@ -2,7 +2,6 @@ package dev.banyan.bench.distribute;
 
 import dev.banyan.bench.harness.Contestants;
 import dev.banyan.bench.options.BenchOptions;
-import dev.banyan.bench.options.FileSizeConverter;
 import dev.banyan.bench.options.Require;
 import dev.banyan.sim.NetworkShape;
 import java.nio.file.Path;
@@ -41,14 +40,12 @@ public record NetworksOptions(
 
         @Option(
                 names = "--random",
-                paramLabel = "N",
                 defaultValue = "0",
                 description = "Number of random networks of 6 to 8 hosts, 0 to 1000 (default: ${DEFAULT-VALUE}).")
         int randomCount,
 
         @Option(
                 names = "--seed",
-                paramLabel = "N",
                 defaultValue = "1",
                 description =
                         "Seed of the first random network; the others have the following seeds (default: ${DEFAULT-VALUE}).")
@@ -60,7 +57,6 @@ public record NetworksOptions(
         @Option(
                 names = "--size",
                 paramLabel = "SIZE",
-                converter = FileSizeConverter.class,
                 description = "File size, up to 256MiB (default: depends on the network).")
         @Nullable
         Long sizeBytes,

@@ -3,7 +3,6 @@ package dev.banyan.bench.distribute;
 import dev.banyan.bench.harness.Contestants;
 import dev.banyan.bench.harness.Programs;
 import dev.banyan.bench.options.BenchOptions;
-import dev.banyan.bench.options.FileSizeConverter;
 import dev.banyan.bench.options.Require;
 import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
@@ -27,7 +26,6 @@ import picocli.CommandLine.Option;
 public record RebuiltOptions(
         @Option(
                 names = "--members",
-                paramLabel = "N",
                 defaultValue = "8",
                 description = "Number of receiving hosts, 1 to 64 (default: ${DEFAULT-VALUE}).")
         int members,
@@ -42,7 +40,6 @@ public record RebuiltOptions(
 
         @Option(
                 names = "--sites",
-                paramLabel = "N",
                 defaultValue = "1",
                 description =
                         "Spread the hosts over N labelled sites, and count the copies of the patch that enter one. --rate then applies to each site's link (default: ${DEFAULT-VALUE}).")
@@ -52,7 +49,6 @@ public record RebuiltOptions(
                 names = "--size",
                 paramLabel = "SIZE",
                 defaultValue = "57MiB",
-                converter = FileSizeConverter.class,
                 description = "Approximate size of the jar, 2MiB to 256MiB (default: ${DEFAULT-VALUE}).")
         long sizeBytes,
 
@@ -60,13 +56,11 @@ public record RebuiltOptions(
                 names = "--changed",
                 paramLabel = "SIZE",
                 defaultValue = "2KiB",
-                converter = FileSizeConverter.class,
                 description = "Size of the changed class, up to half of --size (default: ${DEFAULT-VALUE}).")
         long changedBytes,
 
         @Option(
                 names = "--runs",
-                paramLabel = "N",
                 defaultValue = "1",
                 description =
                         "Runs per system, each with new nodes, 1 to 100; the median is reported (default: ${DEFAULT-VALUE}).")

@@ -1,7 +1,6 @@
 package dev.banyan.bench.distribute;
 
 import dev.banyan.bench.options.BenchOptions;
-import dev.banyan.bench.options.FileSizeConverter;
 import dev.banyan.bench.options.Require;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -25,20 +24,17 @@ public record ReceiveOptions(
                 names = "--size",
                 paramLabel = "SIZE",
                 defaultValue = "64MiB",
-                converter = FileSizeConverter.class,
                 description = "File size, in bytes or with a unit such as 64MiB or 2GiB (default: ${DEFAULT-VALUE}).")
         long sizeBytes,
 
         @Option(
                 names = "--rounds",
-                paramLabel = "N",
                 defaultValue = "25",
                 description = "Measurements per system, 1 to 100 (default: ${DEFAULT-VALUE}).")
         int rounds,
 
         @Option(
                 names = "--warm-ups",
-                paramLabel = "N",
                 defaultValue = "100",
                 description = "Maximum number of warm-up transfers, 0 to 100; warm-up ends when JIT compilation has"
                         + " settled (default: ${DEFAULT-VALUE}).")

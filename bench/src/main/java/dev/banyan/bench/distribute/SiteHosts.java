@@ -9,16 +9,10 @@ import java.util.stream.IntStream;
 /**
  * Hosts that are assigned to sites round-robin, starting with host 0, the source. The hosts of a site share one network
  * namespace: they reach each other without a rate limit, and share the rate-limited link to the other sites.
+ *
+ * @param network has one namespace for each site
  */
-final class SiteHosts implements BenchHosts {
-    private final HostNetwork network;
-    private final int sites;
-
-    /** @param network has one namespace for each site */
-    SiteHosts(HostNetwork network, int sites) {
-        this.network = network;
-        this.sites = sites;
-    }
+record SiteHosts(HostNetwork network, int sites) implements BenchHosts {
 
     @Override
     public String address(int host) {

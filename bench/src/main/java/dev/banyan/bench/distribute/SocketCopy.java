@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
@@ -87,20 +86,14 @@ public final class SocketCopy implements Crew.Recipient {
                 left -= read;
                 buffer.flip();
                 if (to != null) {
-                    write(buffer.duplicate(), to);
+                    Loopback.writeAll(to, buffer.duplicate());
                 }
                 if (digest != null) {
                     digest.update(buffer.duplicate());
                 }
-                write(buffer, file);
+                Loopback.writeAll(file, buffer);
             }
             file.force(true);
-        }
-    }
-
-    private static void write(ByteBuffer buffer, WritableByteChannel to) throws IOException {
-        while (buffer.hasRemaining()) {
-            to.write(buffer);
         }
     }
 
@@ -120,7 +113,7 @@ public final class SocketCopy implements Crew.Recipient {
                 SocketChannel to = SocketChannel.open(address)) {
             while (file.read(buffer.clear()) >= 0) {
                 digest.update(buffer.flip().duplicate());
-                write(buffer, to);
+                Loopback.writeAll(to, buffer);
             }
         }
         LOG.info("sent {}, SHA-256 {}", path, HEX.formatHex(digest.digest()));

@@ -17,19 +17,12 @@ import java.util.function.ToIntFunction;
  * killed, miss messages, and must catch up after their restart. Meanwhile, the source publishes "ticks" on a plain
  * (non-durable) topic.
  */
-final class DurablePhase {
-    private final Fleet fleet;
-    private final Layout layout;
-
-    DurablePhase(Fleet fleet) {
-        this.fleet = fleet;
-        this.layout = fleet.layout();
-    }
+record DurablePhase(Fleet fleet) {
 
     /** @throws BenchException if a node loses, repeats or reorders a message of either topic */
     void run(Findings findings) {
         List<String> all = fleet.nodes();
-        List<Layout.Jvm> victims = layout.killedHalf();
+        List<Layout.Jvm> victims = fleet.layout().killedHalf();
         List<String> survivors = Snapshot.without(all, Layout.nodesOf(victims));
         awaitStores();
         double start = fleet.now();
@@ -63,7 +56,7 @@ final class DurablePhase {
 
     /** Waits until all nodes know the topic's stores, as subscribing requires. A complete tree does not imply that. */
     private void awaitStores() {
-        List<String> stores = layout.stores();
+        List<String> stores = fleet.layout().stores();
         fleet.await("all nodes to know the stores", _ -> {
             List<String> lacking =
                     fleet.askAll("cores", member -> member.node.names().containsAll(stores)).entrySet().stream()
@@ -80,7 +73,7 @@ final class DurablePhase {
         fleet.kill(victims);
         fleet.awaitOneTree();
         double start = fleet.now();
-        int copies = layout.stores().size();
+        int copies = fleet.layout().stores().size();
         Duration timeout = fleet.timeout();
         fleet.runOnSource("store", source -> source.publishDurable(copies, timeout));
         findings.addLine(findings.putCount("messages", MessageCheck.MESSAGES) + " messages stored in "

@@ -8,27 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /** The phases kill, core and partition. Each ends with all nodes in one tree, or throws a {@link BenchException}. */
-final class FaultPhases {
+record FaultPhases(Fleet fleet, FleetOptions options, RunDirectory directory) {
     /** Until the kill, the rate is limited so that the whole transfer would take this long. */
     private static final int THROTTLED_SECONDS = 60;
     /** The kill phase kills a quarter of the nodes once the recipients have verified this fraction of all bytes. */
     private static final double KILL_AT_FRACTION = 0.05;
 
-    private final Fleet fleet;
-    private final Layout layout;
-    private final FleetOptions options;
-    private final RunDirectory directory;
-
-    FaultPhases(Fleet fleet, FleetOptions options, RunDirectory directory) {
-        this.fleet = fleet;
-        this.layout = fleet.layout();
-        this.options = options;
-        this.directory = directory;
-    }
-
     void runKill(Findings findings) {
-        List<Layout.Jvm> victims = layout.of(Layout.Kind.QUARTER);
-        String root = layout.preferredRoot();
+        List<Layout.Jvm> victims = fleet.layout().of(Layout.Kind.QUARTER);
+        String root = fleet.layout().preferredRoot();
         FileDelivery delivery = new FileDelivery(
                 fleet, directory, Phase.KILL, options.fileBytes(), Byte.SIZE * options.fileBytes() / THROTTLED_SECONDS);
         double allBytes = (double) options.fileBytes() * fleet.recipients().size();
@@ -37,7 +25,7 @@ final class FaultPhases {
             if (done < KILL_AT_FRACTION) {
                 return Optional.of(Format.percent(done) + " verified");
             }
-            String actualRoot = snapshot.position(layout.source()).root();
+            String actualRoot = snapshot.position(fleet.layout().source()).root();
             return actualRoot.equals(root)
                     ? Optional.empty()
                     : Optional.of("the root is '" + actualRoot + "', not " + root);
@@ -61,13 +49,13 @@ final class FaultPhases {
     }
 
     void runCoreOutage(Findings findings) {
-        List<Layout.Jvm> core = layout.of(Layout.Kind.SEEDS);
+        List<Layout.Jvm> core = fleet.layout().of(Layout.Kind.SEEDS);
         fleet.kill(core);
         double killedAt = fleet.now();
         findings.addLine("one tree " + findings.putSeconds("treeSeconds", fleet.awaitOneTree() - killedAt)
                 + " after all core nodes were killed");
         new FileDelivery(fleet, directory, Phase.CORE, options.fileBytes(), 0).verify(findings, false);
-        List<Layout.Jvm> edges = layout.of(Layout.Kind.QUARTER).subList(0, 1);
+        List<Layout.Jvm> edges = fleet.layout().of(Layout.Kind.QUARTER).subList(0, 1);
         fleet.kill(edges);
         findings.addLine(Format.count(
                         findings.putCount("restarted", Layout.nodesOf(edges).size()), "edge node", "edge nodes")
@@ -85,8 +73,8 @@ final class FaultPhases {
     }
 
     void runPartition(HostNetwork network, Findings findings) {
-        List<String> first = Layout.nodesOf(layout.onSide(0));
-        List<String> second = Layout.nodesOf(layout.onSide(1));
+        List<String> first = Layout.nodesOf(fleet.layout().onSide(0));
+        List<String> second = Layout.nodesOf(fleet.layout().onSide(1));
         network.disconnect(1);
         double cutAt = fleet.now();
         try {

@@ -16,19 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The phases that inject no faults, except {@link DeployPhase}. A failed check throws {@link BenchException}. */
-final class FeaturePhases {
+record FeaturePhases(Fleet fleet, FleetOptions options, RunDirectory directory) {
     private static final int SURVEYS_MAX = 3;
     private static final Duration SURVEY_PAUSE = Duration.ofSeconds(5);
-
-    private final Fleet fleet;
-    private final FleetOptions options;
-    private final RunDirectory directory;
-
-    FeaturePhases(Fleet fleet, FleetOptions options, RunDirectory directory) {
-        this.fleet = fleet;
-        this.options = options;
-        this.directory = directory;
-    }
 
     /** Starts all JVMs at once, and waits until their nodes form one tree and the source lists them all. */
     void runTree(Findings findings) {

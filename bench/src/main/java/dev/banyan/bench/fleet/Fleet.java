@@ -66,24 +66,15 @@ final class Fleet {
 
     /** Records the CPU use in the timeline, and returns the CPU seconds of all JVMs since the start of the run. */
     double sampleCpuSeconds() {
-        return timeline.sampleCpu(pids());
-    }
-
-    /** @throws BenchException if a signal has ended the run */
-    void requireNotInterrupted() {
-        processes.requireNotEnded();
+        return timeline.sampleCpu(processes.pids());
     }
 
     /** Applies {@code figure} to the pid of each JVM, and returns the sum; empty if the system does not provide the figure. */
     Optional<Long> sumOverJvms(Function<Long, Optional<? extends Number>> figure) {
-        return pids().stream()
+        return processes.pids().stream()
                 .flatMap(pid -> figure.apply(pid).stream())
                 .map(Number::longValue)
                 .reduce(Long::sum);
-    }
-
-    private List<Long> pids() {
-        return processes.pids();
     }
 
     /** Returns the nodes whose JVM was started and not killed. */
@@ -202,7 +193,7 @@ final class Fleet {
      */
     double await(String goal, Function<Snapshot, Optional<String>> obstacle) {
         double deadline = now() + timeout.toMillis() / 1e3;
-        int scale = Math.max(1, pids().size() / JVMS_POLLED_PER_INTERVAL);
+        int scale = Math.max(1, processes.pids().size() / JVMS_POLLED_PER_INTERVAL);
         Backoff polls = Backoff.of(FIRST_POLL_INTERVAL.multipliedBy(scale), POLL_INTERVAL.multipliedBy(scale));
         for (long pause = polls.firstNanos(); ; pause = polls.nextNanos(pause)) {
             Optional<String> lacking = obstacle.apply(sample());

@@ -53,7 +53,7 @@ public final class FleetBench {
             watcher.note(
                     "the logs are in " + directory.directory("logs") + (options.keep() ? "" : " until the run ends"));
             Fleet fleet = new Fleet(layout, processes, options.timeout(), watcher, this::showProgress);
-            options.phases().forEach(phase -> run(phase, fleet, directory, network));
+            options.phases().forEach(phase -> run(phase, fleet, harness, directory, network));
             watcher.progress(results.size(), results.size(), "stopping the nodes and removing their files");
             return report(fleet, directory, network.isPresent());
         } finally {
@@ -90,7 +90,7 @@ public final class FleetBench {
                 List.copyOf(options.phases()).get(results.size()) + ": " + what);
     }
 
-    private void run(Phase phase, Fleet fleet, RunDirectory directory, Optional<HostNetwork> network) {
+    private void run(Phase phase, Fleet fleet, Harness harness, RunDirectory directory, Optional<HostNetwork> network) {
         Findings findings = new Findings();
         double startedAt = fleet.now();
         FleetReport.Status status = FleetReport.Status.SKIPPED;
@@ -108,7 +108,7 @@ public final class FleetBench {
                 phaseAction(phase, fleet, directory, network).accept(findings);
                 status = FleetReport.Status.PASSED;
             } catch (BenchException e) {
-                fleet.requireNotInterrupted();
+                harness.requireNotEnded();
                 status = FleetReport.Status.FAILED;
                 reason = (wasOneTree || phase == Phase.TREE ? "" : "before the phase: ") + e.getMessage();
                 if (!wasOneTree) {

@@ -1,9 +1,7 @@
 package dev.banyan.bench.fleet;
 
 import dev.banyan.bench.options.BenchOptions;
-import dev.banyan.bench.options.FileSizeConverter;
 import dev.banyan.bench.options.Require;
-import dev.banyan.bench.options.SecondsConverter;
 import dev.banyan.tree.config.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,14 +32,12 @@ import picocli.CommandLine.Option;
 public record FleetOptions(
         @Option(
                 names = "--nodes",
-                paramLabel = "N",
                 defaultValue = "200",
                 description = "Number of nodes, including the core nodes, 4 to 5000 (default: ${DEFAULT-VALUE}).")
         int nodeCount,
 
         @Option(
                 names = "--core-nodes",
-                paramLabel = "N",
                 defaultValue = "3",
                 description =
                         "Number of core nodes that are the seeds of the others, 1 to 20 and less than three quarters of --nodes, rounded down (default: ${DEFAULT-VALUE}).")
@@ -56,7 +52,6 @@ public record FleetOptions(
 
         @Option(
                 names = "--nodes-per-jvm",
-                paramLabel = "N",
                 defaultValue = "250",
                 description =
                         "Maximum number of nodes in one JVM, 1 to 1000. With 1, each node is a 'banyan node' process (default: ${DEFAULT-VALUE}).")
@@ -77,7 +72,6 @@ public record FleetOptions(
                 names = "--size",
                 paramLabel = "SIZE",
                 defaultValue = "4MiB",
-                converter = FileSizeConverter.class,
                 description = "Size of each file, such as 64MiB (default: ${DEFAULT-VALUE}).")
         long fileBytes,
 
@@ -85,14 +79,12 @@ public record FleetOptions(
                 names = "--timeout",
                 paramLabel = "TIME",
                 defaultValue = "5m",
-                converter = SecondsConverter.class,
                 description = "Timeout for each step of a phase (default: ${DEFAULT-VALUE}).")
         Duration timeout,
 
         @Option(
                 names = "--settle",
                 paramLabel = "TIME",
-                converter = SecondsConverter.class,
                 description = "Wait before the idle fleet is measured (default: 60s; 120s above "
                         + FleetOptions.SMALL_FLEET_NODES + " nodes).")
         @Nullable
@@ -102,7 +94,6 @@ public record FleetOptions(
                 names = "--idle",
                 paramLabel = "TIME",
                 defaultValue = "30s",
-                converter = SecondsConverter.class,
                 description = "Duration of the idle measurement (default: ${DEFAULT-VALUE}).")
         Duration idle,
 
@@ -110,7 +101,6 @@ public record FleetOptions(
                 names = "--partition",
                 paramLabel = "TIME",
                 defaultValue = "30s",
-                converter = SecondsConverter.class,
                 description = "Minimum duration of the partition (default: ${DEFAULT-VALUE}).")
         Duration partition,
 

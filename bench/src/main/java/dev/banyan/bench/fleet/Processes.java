@@ -123,10 +123,6 @@ final class Processes {
         return new LinkedHashMap<>(running);
     }
 
-    void requireNotEnded() {
-        harness.requireNotEnded();
-    }
-
     List<Long> pids() {
         return running.values().stream().map(jvm -> jvm.process().pid()).toList();
     }

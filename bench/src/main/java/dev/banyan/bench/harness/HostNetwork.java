@@ -185,7 +185,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
                 "latency",
                 QUEUE_TIME_MAX);
         if (delay.isZero()) {
-            return List.of(concat(List.of("root"), tbf));
+            return List.of(Shell.words("root", tbf));
         }
         String millis = String.format(Locale.ROOT, "%.3fms", delay.toNanos() / 1e6);
         return List.of(
@@ -198,11 +198,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
                         millis,
                         "limit",
                         Integer.toString(NETEM_QUEUE_PACKETS_MAX)),
-                concat(List.of("parent", "1:1"), tbf));
-    }
-
-    private static List<String> concat(List<String> parent, List<String> qdisc) {
-        return Stream.concat(parent.stream(), qdisc.stream()).toList();
+                Shell.words("parent", "1:1", tbf));
     }
 
     @Override

@@ -17,6 +17,9 @@ import picocli.CommandLine.Option;
  * Binds a record to the command line, which picocli cannot do by itself. The record has a {@link Command} annotation
  * with its name and help, an {@link Option} annotation on each component, and a constructor that validates the values.
  * An absent option without a default becomes false, an empty list, an empty optional or null, according to its type.
+ *
+ * <p>An option's label is {@code N} unless it declares another. The labels {@code SIZE}, {@code BYTES} and {@code TIME} also select
+ * the syntax of the value, so that it is the same in all benchmarks. A string, or an option with its own converter, is exempt.
  */
 public final class RecordOptions<O> {
     /** Picocli's value of {@link Option#defaultValue} if the annotation gives none. */
@@ -24,6 +27,9 @@ public final class RecordOptions<O> {
 
     private static final Map<Class<?>, Object> VALUE_IF_ABSENT =
             Map.of(boolean.class, false, List.class, List.of(), Optional.class, Optional.empty());
+
+    private static final Map<String, ITypeConverter<?>> CONVERTERS = Map.of(
+            "SIZE", new FileSizeConverter(), "BYTES", new MessageSizeConverter(), "TIME", new SecondsConverter());
 
     private final Class<O> type;
     private final List<OptionSpec> options;
@@ -64,15 +70,18 @@ public final class RecordOptions<O> {
 
     private static OptionSpec option(RecordComponent component) {
         Option declared = component.getAccessor().getAnnotation(Option.class);
+        String label = declared.paramLabel().isEmpty() ? "N" : declared.paramLabel();
         OptionSpec.Builder option = OptionSpec.builder(declared.names())
-                .paramLabel(declared.paramLabel())
+                .paramLabel(label)
                 .description(declared.description())
                 .splitRegex(declared.split())
                 .type(component.getType())
-                .initialValue(VALUE_IF_ABSENT.get(component.getType()))
-                .converters(Stream.of(declared.converter())
-                        .map(RecordOptions::create)
-                        .toArray(ITypeConverter<?>[]::new));
+                .initialValue(VALUE_IF_ABSENT.get(component.getType()));
+        if (declared.converter().length > 0) {
+            option.converters(create(declared.converter()[0]));
+        } else if (CONVERTERS.containsKey(label) && component.getType() != String.class) {
+            option.converters(CONVERTERS.get(label));
+        }
         if (component.getGenericType() instanceof ParameterizedType generic) {
             option.auxiliaryTypes((Class<?>) generic.getActualTypeArguments()[0]);
         }

@@ -11,12 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The paths of Banyan's tree. A parent passes no copy to a child that it still lists but that has left it. */
-final class TreePaths implements DataPaths {
-    private final SimGroup group;
-
-    TreePaths(SimGroup group) {
-        this.group = group;
-    }
+record TreePaths(SimGroup group) implements DataPaths {
 
     @Override
     public List<Copy> copies(int source) {

@@ -2,6 +2,7 @@ package dev.banyan.bench.demo;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.bench.harness.BenchException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ class CopyVerifierTest {
         Thread.currentThread().interrupt();
         try {
             assertThatThrownBy(() -> CopyVerifier.findDefects(Map.of("lima", directory.resolve("deleted")), "00"))
-                    .isInstanceOf(DemoException.class)
+                    .isInstanceOf(BenchException.class)
                     .hasMessage("the demo was interrupted");
         } finally {
             Thread.interrupted();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.bench.harness.BenchException;
 import dev.banyan.bench.options.Parsed;
 import dev.banyan.overlay.OverlaySettings;
 import java.io.IOException;
@@ -147,7 +148,7 @@ class DemoTest {
         standstill = Duration.ofSeconds(1);
 
         assertThatThrownBy(() -> run(0, 3600, false))
-                .isInstanceOf(DemoException.class)
+                .isInstanceOf(BenchException.class)
                 .hasMessageStartingWith("not attached to the tree after ")
                 .hasMessageContaining("no progress for 1 s")
                 .satisfies(error -> assertThat(error).hasMessageContaining(": " + names().get(NODES - 1) + ";"));
@@ -158,7 +159,7 @@ class DemoTest {
         world.cannotStart(4);
 
         assertThatThrownBy(() -> run(0, 60, false))
-                .isInstanceOf(DemoException.class)
+                .isInstanceOf(BenchException.class)
                 .hasMessageMatching("node .+ cannot start: port 1 is in use");
         assertThat(world.running()).isEmpty();
         assertThat(directory).isEmptyDirectory();
@@ -187,7 +188,7 @@ class DemoTest {
         file = temporary.resolve("nothing");
 
         assertThatThrownBy(() -> run(0, 60, false))
-                .isInstanceOf(DemoException.class)
+                .isInstanceOf(BenchException.class)
                 .hasMessageContaining("cannot send " + file);
         assertThat(world.started()).isEmpty();
     }

@@ -1,5 +1,6 @@
 package dev.banyan.bench.demo;
 
+import dev.banyan.server.cli.Progress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -32,21 +33,16 @@ final class RecordingScreen implements Screen {
     }
 
     @Override
-    public Meter meter(String task, long totalBytes) {
-        return new Meter() {
+    public Progress progress(String task, long totalBytes) {
+        return new Progress() {
             private long before;
 
             @Override
-            public void update(long bytes, int complete, int receivers) {
+            public void advanceTo(long bytes) {
                 if (bytes < before || bytes > totalBytes) {
                     throw new AssertionError("went from " + before + " to " + bytes + " of " + totalBytes);
                 }
                 before = bytes;
-            }
-
-            @Override
-            public void close() {
-                // Nothing is open.
             }
         };
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.bench.harness.BenchException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ class WorkspaceTest {
     @Test
     void tooLittleDiskIsAnErrorThatNamesWhatIsNeededAndWhatToDo() {
         assertThatThrownBy(() -> Workspace.requireSpace(parent, 16, 128_000_000, 2_000_000_000))
-                .isInstanceOf(DemoException.class)
+                .isInstanceOf(BenchException.class)
                 .hasMessageContainingAll(
                         "16 copies need 2.3 GB", parent.toString(), "only 2.0 GB free", "--dir", "--nodes");
     }
@@ -31,7 +32,7 @@ class WorkspaceTest {
     @Test
     void aHugeFileDoesNotOverflowTheSum() {
         assertThatThrownBy(() -> Workspace.requireSpace(parent, 64, Long.MAX_VALUE / 2))
-                .isInstanceOf(DemoException.class);
+                .isInstanceOf(BenchException.class);
     }
 
     @Test
@@ -51,7 +52,7 @@ class WorkspaceTest {
         Path file = Files.writeString(parent.resolve("file"), "x");
 
         assertThatThrownBy(() -> Workspace.create(file, false))
-                .isInstanceOf(DemoException.class)
+                .isInstanceOf(BenchException.class)
                 .hasMessageContainingAll(file.toString(), "--dir");
     }
 

@@ -5,7 +5,6 @@ import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.help.CompletionScript;
 import dev.banyan.server.cli.help.ManualPage;
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,7 +20,8 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
-import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
+import org.apache.commons.compress.compressors.gzip.GzipParameters;
 import picocli.CommandLine;
 
 /**
@@ -31,21 +31,12 @@ import picocli.CommandLine;
 public final class PackageFiles {
     private static final int BUILD_ID_BYTES = 8;
 
-    /** Offset of the compression level in the gzip header (RFC 1952, XFL). */
-    private static final int GZIP_XFL_OFFSET = 8;
-
-    private static final byte GZIP_XFL_BEST = 2;
-
     private PackageFiles() {}
 
     /** Takes the output directory, the release time (ISO 8601) and the maintainer as {@code NAME <ADDRESS>}. */
     public static void main(String[] args) throws IOException {
         Path directory = Files.createDirectories(Path.of(args[0]));
-        Console silentConsole = new Console(
-                OutputStream.nullOutputStream(),
-                OutputStream.nullOutputStream(),
-                new Console.TerminalFeatures(false, false, Console.DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
-        CommandLine commandLine = Main.commandLine(silentConsole, new Main());
+        CommandLine commandLine = Main.commandLine(Console.silent(), new Main());
         // Strip the shebang line, because the script is sourced, not executed.
         Files.writeString(
                 directory.resolve("banyan"), CompletionScript.of(commandLine).replaceFirst("^#!.*\n", ""));
@@ -69,13 +60,12 @@ public final class PackageFiles {
     }
 
     private static void compress(Path file, String text) throws IOException {
-        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
-        try (OutputStream out = new BestCompression(compressed)) {
+        // Debian policy requires maximum compression, and lintian checks the header for it.
+        GzipParameters best = new GzipParameters();
+        best.setCompressionLevel(Deflater.BEST_COMPRESSION);
+        try (OutputStream out = new GzipCompressorOutputStream(Files.newOutputStream(file), best)) {
             out.write(text.getBytes(StandardCharsets.UTF_8));
         }
-        byte[] bytes = compressed.toByteArray();
-        bytes[GZIP_XFL_OFFSET] = GZIP_XFL_BEST;
-        Files.write(file, bytes);
     }
 
     /** Returns a digest of all classes and resources. The launcher names its class data sharing archive after it. */
@@ -91,13 +81,5 @@ public final class PackageFiles {
             }
         }
         return HexFormat.of().formatHex(digest.digest(), 0, BUILD_ID_BYTES);
-    }
-
-    /** Debian policy requires maximum compression, and lintian checks the header for it. */
-    private static final class BestCompression extends GZIPOutputStream {
-        BestCompression(OutputStream out) throws IOException {
-            super(out);
-            def.setLevel(Deflater.BEST_COMPRESSION);
-        }
     }
 }

@@ -13,14 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Decides in which states a deployment may leave a member. Each state but {@code CURRENT} needs a cause, such as a fault. */
-final class AllowedStates {
-    private final History history;
-    private final Outages outages;
-
-    AllowedStates(History history, Outages outages) {
-        this.history = history;
-        this.outages = outages;
-    }
+record AllowedStates(History history, Outages outages) {
 
     /** Returns whether a fault explains why a successful deployment ended before {@code member} was current. */
     boolean mayEndWithout(Event<Deployed> deploy, String member) {

@@ -8,7 +8,20 @@ import java.util.TreeSet;
 
 /** A command or request of a client, with its result. */
 public sealed interface Operation extends Fact {
-    Feature feature();
+    default Feature feature() {
+        return switch (this) {
+            case Sent sent -> sent.feature;
+            case Published published -> published.feature;
+            case Pushed _ -> Feature.IMAGE;
+            case Deployed _ -> Feature.DEPLOY;
+            case RolledBack _ -> Feature.ROLLBACK;
+            case Downloaded _ -> Feature.DOWNLOAD;
+            case Put _ -> Feature.STATE;
+            case Asked _ -> Feature.QUERY;
+            case Joined _ -> Feature.JOIN;
+            case Revoked _ -> Feature.REVOKE;
+        };
+    }
 
     Result result();
 
@@ -56,11 +69,6 @@ public sealed interface Operation extends Fact {
      */
     record Pushed(String name, int version, Result result, long failed, List<String> confirmed) implements Write {
         @Override
-        public Feature feature() {
-            return Feature.IMAGE;
-        }
-
-        @Override
         public boolean begun() {
             return result.succeeded();
         }
@@ -97,11 +105,6 @@ public sealed interface Operation extends Fact {
             List<String> current)
             implements Operation {
         @Override
-        public Feature feature() {
-            return Feature.DEPLOY;
-        }
-
-        @Override
         public String text() {
             return "deploy " + name + " v" + version + (broken ? " (broken)" : "") + " --where " + selector
                     + " --canary " + waves.canaries() + " --batch " + waves.batch() + ": " + result + "; current "
@@ -118,11 +121,6 @@ public sealed interface Operation extends Fact {
     record RolledBack(String name, Result result, boolean reportedSuccess, Map<String, String> current)
             implements Operation {
         @Override
-        public Feature feature() {
-            return Feature.ROLLBACK;
-        }
-
-        @Override
         public String text() {
             return "rollback " + name + ": " + result + "; current " + new TreeSet<>(current.keySet());
         }
@@ -137,11 +135,6 @@ public sealed interface Operation extends Fact {
      */
     record Downloaded(String request, int version, boolean mustBeCached, Result result, Copy output)
             implements Operation {
-        @Override
-        public Feature feature() {
-            return Feature.DOWNLOAD;
-        }
-
         @Override
         public String text() {
             return request + ", expecting v" + version + ": " + result + "; got " + output;
@@ -190,11 +183,6 @@ public sealed interface Operation extends Fact {
     /** A write of the node's own value in the replicated state. Values increase throughout the run. */
     record Put(long value, Result result) implements Operation {
         @Override
-        public Feature feature() {
-            return Feature.STATE;
-        }
-
-        @Override
         public String text() {
             return "state put " + value + ": " + result;
         }
@@ -209,11 +197,6 @@ public sealed interface Operation extends Fact {
     record Asked(String question, Result result, Map<String, String> answers, Set<String> withoutAnswer, int members)
             implements Operation {
         @Override
-        public Feature feature() {
-            return Feature.QUERY;
-        }
-
-        @Override
         public String text() {
             return "ask " + question + ": " + result + "; responses " + new TreeMap<>(answers) + ", none from "
                     + new TreeSet<>(withoutAnswer);
@@ -222,11 +205,6 @@ public sealed interface Operation extends Fact {
 
     /** {@code banyan join} on a new machine. */
     record Joined(Result result) implements Operation {
-        @Override
-        public Feature feature() {
-            return Feature.JOIN;
-        }
-
         @Override
         public String text() {
             return "join: " + result;
@@ -239,11 +217,6 @@ public sealed interface Operation extends Fact {
      * @param everywhere whether all other nodes were reported to enforce the revocation
      */
     record Revoked(String name, Result result, boolean everywhere) implements Operation {
-        @Override
-        public Feature feature() {
-            return Feature.REVOKE;
-        }
-
         @Override
         public String text() {
             return "revoke " + name + ": " + result + (everywhere ? "; all nodes confirmed" : "");

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * The context of one workload, with helpers for running commands, recording events and making random choices.
@@ -63,12 +62,10 @@ record WorkloadContext(Cluster cluster, Recorder recorder, ReceivedFiles files, 
         return random.nextInt(count) == 0;
     }
 
-    static Stream<JsonNode> elements(JsonNode array) {
-        return StreamSupport.stream(array.spliterator(), false);
-    }
-
     static Stream<JsonNode> membersInState(Reply report, String state) {
-        return elements(report.json().path("members"))
+        return report.json()
+                .path("members")
+                .valueStream()
                 .filter(member -> member.path("state").asText().equals(state));
     }
 }

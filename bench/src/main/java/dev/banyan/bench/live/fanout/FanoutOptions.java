@@ -1,9 +1,7 @@
 package dev.banyan.bench.live.fanout;
 
 import dev.banyan.bench.options.BenchOptions;
-import dev.banyan.bench.options.MessageSizeConverter;
 import dev.banyan.bench.options.Require;
-import dev.banyan.bench.options.SecondsConverter;
 import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +30,6 @@ import picocli.CommandLine.Option;
 public record FanoutOptions(
         @Option(
                 names = "--subscribers",
-                paramLabel = "N",
                 defaultValue = "7",
                 description = "Number of subscriber processes, 1 to 64 (default: ${DEFAULT-VALUE}).")
         int subscribers,
@@ -41,13 +38,11 @@ public record FanoutOptions(
                 names = "--size",
                 paramLabel = "BYTES",
                 defaultValue = "100",
-                converter = MessageSizeConverter.class,
                 description = "Message size in bytes, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
         int sizeBytes,
 
         @Option(
                 names = "--rate",
-                paramLabel = "N",
                 defaultValue = "0",
                 description = "Messages per second, or 0 for as fast as possible (default: ${DEFAULT-VALUE}).")
         long rate,
@@ -70,7 +65,6 @@ public record FanoutOptions(
 
         @Option(
                 names = "--rounds",
-                paramLabel = "N",
                 defaultValue = "3",
                 description = "Measurements per system (default: ${DEFAULT-VALUE}).")
         int rounds,
@@ -93,7 +87,6 @@ public record FanoutOptions(
         @Option(
                 names = "--warm-up",
                 paramLabel = "TIME",
-                converter = SecondsConverter.class,
                 description = "Warm-up time of new JVMs; later warm-ups last at most 3s"
                         + " (default: 15s; with --first-warm-up: 3s).")
         @Nullable
@@ -101,7 +94,6 @@ public record FanoutOptions(
 
         @Option(
                 names = "--warm-up-rate",
-                paramLabel = "N",
                 defaultValue = "0",
                 description =
                         "Messages per second during the first warm-up, or 0 for the measured rate. Use it to measure warm JVMs at a low --rate (default: ${DEFAULT-VALUE}).")

@@ -31,13 +31,12 @@ final class Tally implements Peer.Receiver {
      * The counters at one moment.
      *
      * @param received the number of distinct messages since {@link #beginTurn}
-     * @param next the highest received number plus one
      * @param latencies the latencies of the measurement window, {@linkplain Latencies#encoded encoded}; empty at its
      *     start
      * @param begun whether any message has ever arrived
      * @param firstAtNanos the {@link System#nanoTime} of the first arrival
      */
-    record State(long received, long next, String latencies, boolean begun, long firstAtNanos) {}
+    record State(long received, String latencies, boolean begun, long firstAtNanos) {}
 
     /** The counts of {@link SequenceCheck} for one turn. */
     record Anomalies(long lost, long repeated, long reordered) {}
@@ -94,7 +93,7 @@ final class Tally implements Peer.Receiver {
     }
 
     private State state(String encodedLatencies) {
-        return new State(sequence.received(), sequence.next(), encodedLatencies, begun, firstAtNanos);
+        return new State(sequence.received(), encodedLatencies, begun, firstAtNanos);
     }
 
     /** Returns whether a message numbered {@code end - 1} or higher has arrived. */

@@ -69,7 +69,7 @@ public final class TcpTree implements Peer {
             buffer.flip();
             for (SocketChannel child : children) {
                 buffer.position(forwardedBytes);
-                writeAll(child, buffer);
+                Loopback.writeAll(child, buffer);
             }
             buffer.position(0);
             deliver(buffer, target);
@@ -102,15 +102,9 @@ public final class TcpTree implements Peer {
         batch.flip();
         for (SocketChannel child : children) {
             batch.rewind();
-            writeAll(child, batch);
+            Loopback.writeAll(child, batch);
         }
         batch.clear();
-    }
-
-    private static void writeAll(SocketChannel channel, ByteBuffer buffer) throws IOException {
-        while (buffer.hasRemaining()) {
-            channel.write(buffer);
-        }
     }
 
     @Override

@@ -48,9 +48,7 @@ final class DelayingProxy implements AutoCloseable {
             while (from.read(buffer.clear()) >= 0) {
                 Pause.of(delay);
                 buffer.flip();
-                while (buffer.hasRemaining()) {
-                    to.write(buffer);
-                }
+                Loopback.writeAll(to, buffer);
             }
         }
     }

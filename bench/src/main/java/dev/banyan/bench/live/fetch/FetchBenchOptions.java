@@ -2,7 +2,6 @@ package dev.banyan.bench.live.fetch;
 
 import dev.banyan.bench.harness.Programs;
 import dev.banyan.bench.options.BenchOptions;
-import dev.banyan.bench.options.FileSizeConverter;
 import dev.banyan.bench.options.Require;
 import java.time.Duration;
 import java.util.List;
@@ -36,20 +35,17 @@ public record FetchBenchOptions(
                 names = "--size",
                 paramLabel = "SIZE",
                 defaultValue = "2000000000",
-                converter = FileSizeConverter.class,
                 description = "File size, 1MiB to 16GiB; 'ranges' uses half of it (default: ${DEFAULT-VALUE}).")
         long sizeBytes,
 
         @Option(
                 names = "--layers",
-                paramLabel = "N",
                 defaultValue = "120",
                 description = "Layers of 100 kB in the image, 1 to 1000 (default: ${DEFAULT-VALUE}).")
         int layers,
 
         @Option(
                 names = "--rounds",
-                paramLabel = "N",
                 defaultValue = "3",
                 description = "Measurements per case, 1 to 100 (default: ${DEFAULT-VALUE}).")
         int rounds)

@@ -2,7 +2,6 @@ package dev.banyan.bench.live.node;
 
 import dev.banyan.bench.options.BenchOptions;
 import dev.banyan.bench.options.Require;
-import dev.banyan.bench.options.SecondsConverter;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Option;
 public record NodeBenchOptions(
         @Option(
                 names = "--nodes",
-                paramLabel = "N",
                 defaultValue = "3",
                 description = "Number of node processes per system, 1 to 32 (default: ${DEFAULT-VALUE}).")
         int nodes,
@@ -31,7 +29,6 @@ public record NodeBenchOptions(
                 names = "--settle",
                 paramLabel = "TIME",
                 defaultValue = "10s",
-                converter = SecondsConverter.class,
                 description =
                         "Time to wait between the last start and the idle measurement (default: ${DEFAULT-VALUE}).")
         Duration settling,
@@ -40,13 +37,11 @@ public record NodeBenchOptions(
                 names = "--idle",
                 paramLabel = "TIME",
                 defaultValue = "15s",
-                converter = SecondsConverter.class,
                 description = "Duration of the idle measurement (default: ${DEFAULT-VALUE}).")
         Duration idleTime,
 
         @Option(
                 names = "--commands",
-                paramLabel = "N",
                 defaultValue = "5",
                 description =
                         "Number of status requests by 'banyan status' and by curl, 1 to 20 (default: ${DEFAULT-VALUE}).")

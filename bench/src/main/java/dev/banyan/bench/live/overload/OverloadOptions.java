@@ -1,7 +1,6 @@
 package dev.banyan.bench.live.overload;
 
 import dev.banyan.bench.options.BenchOptions;
-import dev.banyan.bench.options.MessageSizeConverter;
 import dev.banyan.bench.options.Require;
 import dev.banyan.overlay.SlowPolicy;
 import java.time.Duration;
@@ -24,7 +23,6 @@ import picocli.CommandLine.Option;
 public record OverloadOptions(
         @Option(
                 names = "--children",
-                paramLabel = "N",
                 defaultValue = "40",
                 description = "Number of children of the publisher, 1 to 500 (default: ${DEFAULT-VALUE}).")
         int children,
@@ -41,7 +39,6 @@ public record OverloadOptions(
                 names = "--size",
                 paramLabel = "BYTES",
                 defaultValue = "1024",
-                converter = MessageSizeConverter.class,
                 description = "Message size in bytes, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
         int sizeBytes,
 

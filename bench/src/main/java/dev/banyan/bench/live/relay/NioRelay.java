@@ -37,9 +37,7 @@ final class NioRelay implements SocketChain.Relay {
                 buffer.flip();
                 for (SocketChannel child : children) {
                     buffer.rewind();
-                    while (buffer.hasRemaining()) {
-                        child.write(buffer);
-                    }
+                    Loopback.writeAll(child, buffer);
                 }
                 buffer.clear();
             }

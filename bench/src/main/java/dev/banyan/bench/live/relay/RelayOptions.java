@@ -1,7 +1,6 @@
 package dev.banyan.bench.live.relay;
 
 import dev.banyan.bench.options.BenchOptions;
-import dev.banyan.bench.options.MessageSizeConverter;
 import dev.banyan.bench.options.Require;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Option;
 public record RelayOptions(
         @Option(
                 names = "--rounds",
-                paramLabel = "N",
                 defaultValue = "3",
                 description = "Measurements per system and combination (default: ${DEFAULT-VALUE}).")
         int rounds,
@@ -51,13 +49,11 @@ public record RelayOptions(
                 names = "--size",
                 paramLabel = "BYTES",
                 split = ",",
-                converter = MessageSizeConverter.class,
                 description = "Message sizes to measure, 16 to 1MiB.")
         List<Integer> sizes,
 
         @Option(
                 names = "--fan-out",
-                paramLabel = "N",
                 split = ",",
                 description = "Fan-outs to measure, 1 to 16; with --size, all combinations are measured.")
         List<Integer> fanOuts)

@@ -39,9 +39,7 @@ final class SocketSource implements Chain.Source, AutoCloseable {
             for (int i = 0; i < count; i++) {
                 MessageLayout.write(messages, i * size, nextMessageNumber++, now);
             }
-            while (messages.hasRemaining()) {
-                channel.write(messages);
-            }
+            Loopback.writeAll(channel, messages);
         }
     }
 

@@ -19,7 +19,6 @@ final class Arrivals {
     private boolean timingStalls;
     private long stallStartNanos;
     private long longestStallNanos;
-    private long gaps;
 
     /**
      * A subscriber's counts for one run.
@@ -27,8 +26,7 @@ final class Arrivals {
      * @param next the highest received message number plus one
      * @param longestStallMillis the longest time without a message between {@link #startStallTimer} and {@link #stopStallTimer}
      */
-    record State(
-            long received, long next, long lost, long repeated, long reordered, long gaps, double longestStallMillis) {}
+    record State(long received, long next, long lost, long repeated, long reordered, double longestStallMillis) {}
 
     /**
      * A receipt, which claims that all members have a message.
@@ -49,7 +47,6 @@ final class Arrivals {
         Arrays.fill(arrivalNanos, 0);
         timingStalls = false;
         longestStallNanos = 0;
-        gaps = 0;
     }
 
     synchronized void startStallTimer(long nowNanos) {
@@ -76,11 +73,6 @@ final class Arrivals {
         }
     }
 
-    /** Counts a gap that the subscription has reported. */
-    synchronized void countGap() {
-        gaps++;
-    }
-
     /** Counts the current silence as a stall, and stops measuring, so that the silence after the run does not count. */
     synchronized void stopStallTimer(long nowNanos) {
         if (timingStalls) {
@@ -101,7 +93,6 @@ final class Arrivals {
                 sequence.lost(end),
                 sequence.repeated(),
                 sequence.reordered(),
-                gaps,
                 longestStallNanos / (double) TimeUnit.MILLISECONDS.toNanos(1));
     }
 

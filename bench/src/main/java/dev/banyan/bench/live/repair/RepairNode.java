@@ -27,8 +27,6 @@ final class RepairNode {
         node.listen(SubscribeOptions.latest(), delivery -> {
             if (delivery instanceof Delivery.Message<byte[]> message) {
                 arrivals.arrived(MessageLayout.number(ByteBuffer.wrap(message.value()), 0), System.nanoTime());
-            } else if (delivery instanceof Delivery.Gap<byte[]> && !delivery.marksInterruption()) {
-                arrivals.countGap();
             }
         });
     }

@@ -1,7 +1,6 @@
 package dev.banyan.bench.live.repair;
 
 import dev.banyan.bench.options.BenchOptions;
-import dev.banyan.bench.options.MessageSizeConverter;
 import dev.banyan.bench.options.Require;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -32,14 +31,12 @@ public record RepairOptions(
 
         @Option(
                 names = "--runs",
-                paramLabel = "N",
                 defaultValue = "4",
                 description = "Number of faults, 1 to 1000 (default: ${DEFAULT-VALUE}).")
         int runs,
 
         @Option(
                 names = "--nodes",
-                paramLabel = "N",
                 defaultValue = "8",
                 description = "Number of nodes, including the publisher, 4 to 64 (default: ${DEFAULT-VALUE}).")
         int nodes,
@@ -54,7 +51,6 @@ public record RepairOptions(
 
         @Option(
                 names = "--rate",
-                paramLabel = "N",
                 defaultValue = "20000",
                 description = "Messages per second (default: ${DEFAULT-VALUE}).")
         long perSecond,
@@ -63,7 +59,6 @@ public record RepairOptions(
                 names = "--size",
                 paramLabel = "BYTES",
                 defaultValue = "1024",
-                converter = MessageSizeConverter.class,
                 description = "Message size in bytes, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
         int sizeBytes,
 

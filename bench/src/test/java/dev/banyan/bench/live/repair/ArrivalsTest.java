@@ -104,11 +104,11 @@ class ArrivalsTest {
         arrivals.beginRun(0);
         arrivals.arrived(0, 1);
         arrivals.arrived(0, 2);
-        arrivals.countGap();
+
         arrivals.beginRun(10);
         arrivals.arrived(5, 3);
 
-        assertThat(arrivals.state(12)).isEqualTo(new Arrivals.State(0, 10, 2, 0, 0, 0, 0));
+        assertThat(arrivals.state(12)).isEqualTo(new Arrivals.State(0, 10, 2, 0, 0, 0));
     }
 
     @Test

@@ -114,7 +114,7 @@ public final class AdminClient {
     /** Returns whether anything responds at the address, healthy or not. Throws for a remote node. */
     public boolean isReachable() {
         try {
-            connection.probe();
+            connection.local().probe();
             return true;
         } catch (IOException e) {
             return false;

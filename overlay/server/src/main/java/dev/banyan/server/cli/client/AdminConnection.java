@@ -4,11 +4,8 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.mirror.pushed.PushedName;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -123,41 +120,9 @@ abstract class AdminConnection {
         return exchange(target, null);
     }
 
-    /** Like {@link #exchange}, but leaves the response body to the caller. Zero disables {@code readTimeout}. */
-    StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
-            throws IOException {
-        throw localOnly();
-    }
-
-    /**
-     * Uploads content of unknown length, and returns the node's report.
-     *
-     * @param errorPrefix the start of the error message if the upload fails
-     */
-    <T> T upload(String target, InputStream content, Class<T> type, String errorPrefix) {
-        throw localOnly();
-    }
-
-    /** Returns normally if anything responds at the address. Needs no token. */
-    void probe() throws IOException {
-        throw localOnly();
-    }
-
-    /**
-     * Sends a GET whose response is an endless stream of JSON lines.
-     * @param name describes the stream in error messages
-     * @throws CommandFailedException with an {@link IOException} as its cause if the failure is transient
-     */
-    LineStream openLineStream(String target, String name, Map<String, String> headers) {
-        throw localOnly();
-    }
-
-    WebSocket openWebSocket(String target, WebSocket.Listener listener) {
-        throw localOnly();
-    }
-
-    private static CommandFailedException localOnly() {
-        return new CommandFailedException(
+    /** Returns this connection, for a call that only the admin port offers. */
+    LocalConnection local() {
+        throw new CommandFailedException(
                 "the remote port does not support this command; run it on the machine of a node");
     }
 

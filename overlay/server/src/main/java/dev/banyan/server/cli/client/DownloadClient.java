@@ -32,7 +32,7 @@ public final class DownloadClient {
     public StreamedResponse fetch(URI uri, FetchOptions options, long position, Map<String, String> headers)
             throws IOException {
         FetchRequest request = FetchRequest.of(uri, options, position);
-        return connection.postStreaming("/v1/fetch", request, Duration.ZERO, headers);
+        return connection.local().postStreaming("/v1/fetch", request, Duration.ZERO, headers);
     }
 
     /** Returns the error to show for a failed response of {@link #fetch}. */
@@ -50,8 +50,9 @@ public final class DownloadClient {
     public SendReport preload(URI uri, FetchOptions options, List<String> to, int count, Runnable onWait) {
         PreloadRequest request = PreloadRequest.of(uri, options, to, count);
         try {
-            StreamedResponse response =
-                    connection.postStreaming("/v1/preload", request, AdminConnection.RESPONSE_TIMEOUT, Map.of());
+            StreamedResponse response = connection
+                    .local()
+                    .postStreaming("/v1/preload", request, AdminConnection.RESPONSE_TIMEOUT, Map.of());
             try (InputStream body = response.body()) {
                 int first = body.read();
                 if (first == '\n') { // the node sends newlines while it delays the JSON response

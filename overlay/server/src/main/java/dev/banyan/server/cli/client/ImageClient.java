@@ -48,7 +48,7 @@ public final class ImageClient {
                 + (request.allMembers() ? "&allMembers=true" : "")
                 + (request.keep().isPresent() ? "&keep=" + request.keep().getAsInt() : "")
                 + (request.maxFailures() > 0 ? "&maxFailures=" + request.maxFailures() : "");
-        return connection.upload(target, archive.content(), PushReport.class, "cannot push " + archiveLabel);
+        return connection.local().upload(target, archive.content(), PushReport.class, "cannot push " + archiveLabel);
     }
 
     private PushReport pushRemotely(Archive archive, String archiveLabel, ImageRequest request) {

@@ -48,6 +48,11 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
+    LocalConnection local() {
+        return this;
+    }
+
+    @Override
     String address() {
         return address.hostAndPort();
     }
@@ -67,7 +72,7 @@ final class LocalConnection extends AdminConnection {
         return request(target, token(), null, Map.of("Prefer", "wait=" + wait.toSeconds()));
     }
 
-    @Override
+    /** Like {@link #exchange}, but leaves the response body to the caller. Zero disables {@code readTimeout}. */
     StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
             throws IOException {
         HttpURLConnection http = prepareRequest(target, token(), readTimeout, headers);
@@ -124,7 +129,11 @@ final class LocalConnection extends AdminConnection {
         return new HttpTimeoutException("timed out after " + Durations.format(RESPONSE_TIMEOUT));
     }
 
-    @Override
+    /**
+     * Uploads content of unknown length, and returns the node's report.
+     *
+     * @param errorPrefix the start of the error message if the upload fails
+     */
     <T> T upload(String target, InputStream content, Class<T> type, String errorPrefix) {
         try {
             Response response = put(target, content);
@@ -178,12 +187,17 @@ final class LocalConnection extends AdminConnection {
         }
     }
 
-    @Override
+    /** Returns normally if anything responds at the address. Needs no token. */
     void probe() throws IOException {
         request("/health", null, null, Map.of());
     }
 
-    @Override
+    /**
+     * Sends a GET whose response is an endless stream of JSON lines.
+     *
+     * @param name describes the stream in error messages
+     * @throws CommandFailedException with an {@link IOException} as its cause if the failure is transient
+     */
     LineStream openLineStream(String target, String name, Map<String, String> headers) {
         HttpRequest.Builder builder = HttpRequest.newBuilder(uri(target)).header("Authorization", "Bearer " + token());
         headers.forEach(builder::header);
@@ -211,7 +225,6 @@ final class LocalConnection extends AdminConnection {
         }
     }
 
-    @Override
     WebSocket openWebSocket(String target, WebSocket.Listener listener) {
         URI uri = URI.create("ws" + uri(target).toString().substring("http".length()));
         CompletableFuture<WebSocket> opening = streamingClient()

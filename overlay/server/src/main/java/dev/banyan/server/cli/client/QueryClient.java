@@ -47,7 +47,7 @@ public final class QueryClient {
      */
     public LineStream listen(String topic, List<String> from) {
         String parameter = from.isEmpty() ? "" : "?from=" + UrlText.encoded(String.join(",", from));
-        return connection.openLineStream(path(topic) + parameter, "the query stream", Map.of());
+        return connection.local().openLineStream(path(topic) + parameter, "the query stream", Map.of());
     }
 
     /** Responds to a query from {@link #listen}. */

@@ -48,7 +48,7 @@ public final class StateClient {
 
     /** Streams the current values and then each change, as {@link ValueLine}s. */
     public LineStream watch(String table) {
-        return connection.openLineStream(path(table) + "/changes", "the change stream", Map.of());
+        return connection.local().openLineStream(path(table) + "/changes", "the change stream", Map.of());
     }
 
     private static String path(String table) {

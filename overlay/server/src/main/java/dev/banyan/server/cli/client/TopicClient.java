@@ -55,7 +55,9 @@ public final class TopicClient {
 
     /** Subscribes to a topic, with the given query parameters and request headers. */
     public LineStream subscribe(String topic, Map<String, String> parameters, Map<String, String> headers) {
-        return connection.openLineStream(requestPath(topic, "messages", parameters), "the subscription", headers);
+        return connection
+                .local()
+                .openLineStream(requestPath(topic, "messages", parameters), "the subscription", headers);
     }
 
     /**

@@ -107,7 +107,7 @@ public final class TransferClient {
                 + (options.streamMode().isEmpty()
                         ? ""
                         : "&mode=" + Integer.toOctalString(options.streamMode().getAsInt()));
-        return connection.upload(target, content, SendReport.class, "the transfer failed");
+        return connection.local().upload(target, content, SendReport.class, "the transfer failed");
     }
 
     /** Returns the progress of a transfer whose source is the node. */

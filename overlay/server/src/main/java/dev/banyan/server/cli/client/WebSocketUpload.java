@@ -68,7 +68,7 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
             ReportParser<R> parser,
             String errorPrefix) {
         WebSocketUpload<R> upload = new WebSocketUpload<>(parser);
-        WebSocket webSocket = connection.openWebSocket(target, upload);
+        WebSocket webSocket = connection.local().openWebSocket(target, upload);
 
         Thread.ofPlatform().name("banyan-sender").daemon().start(() -> upload.send(webSocket, messages));
         try {

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.base.storage.DurableBackup;
 import dev.banyan.overlay.base.storage.PruneReport;
 import dev.banyan.overlay.files.fetch.cache.ContentCache;
@@ -12,6 +11,7 @@ import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.StorageBodies.PruneRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.options.AdminCommand;
+import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.cli.text.Table;
@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -71,8 +72,9 @@ public final class StoreCommand extends AdminCommand {
                     @Nullable
                     String where,
             @Option(names = "--json", description = "Print the result as one JSON object.") boolean json) {
-        StorageReport report =
-                node.client().storage().usage(all, Optional.ofNullable(where).map(StoreCommand::selector));
+        StorageReport report = node.client()
+                .storage()
+                .usage(all, TargetOptions.selector(Stream.ofNullable(where).toList()));
         if (json) {
             console.printJson(report);
         } else if (all || where != null) {
@@ -108,14 +110,6 @@ public final class StoreCommand extends AdminCommand {
                 backup,
                 () -> List.of("backed up the store to " + backup.path() + " (messages: " + backup.messages()
                         + ", size: " + Format.bytes(backup.bytes()) + ")"));
-    }
-
-    private static Selector selector(String text) {
-        try {
-            return Selector.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw CommandFailedException.usage("--where: " + e.getMessage());
-        }
     }
 
     @Command(

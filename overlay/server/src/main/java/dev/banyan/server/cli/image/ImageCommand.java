@@ -4,6 +4,7 @@ import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.ImageClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.mirror.pushed.PushedName;
@@ -15,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code banyan image}: distributes container images to members without a registry, and manages them. */
@@ -41,7 +41,7 @@ public final class ImageCommand extends BaseCommand {
                     String repository,
             @Option(names = "--json", description = "Print a JSON array.") boolean json,
             @Mixin NodeOptions node) {
-        Optional<PushedName> typedName = Optional.ofNullable(repository).map(this::parseName);
+        Optional<PushedName> typedName = Optional.ofNullable(repository).map(ImageCommand::parseName);
         ImageClient client = node.localOrRemoteClient(console).images();
         String repositoryFilter =
                 typedName.map(name -> client.nameOnNode(name).repository()).orElse("");
@@ -122,11 +122,7 @@ public final class ImageCommand extends BaseCommand {
         }
     }
 
-    private PushedName parseName(String image) {
-        try {
-            return PushedName.parse(image);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
-        }
+    private static PushedName parseName(String image) {
+        return UsageException.validating(() -> PushedName.parse(image));
     }
 }

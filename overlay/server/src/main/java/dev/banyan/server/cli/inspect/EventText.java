@@ -14,8 +14,12 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Formats the entries of a node's event log. */
-final class EventText {
+/**
+ * Formats the entries of a node's event log.
+ *
+ * @param today the current date; entries of other days are shown with their date
+ */
+record EventText(ZoneId zone, LocalDate today) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT);
     private static final DateTimeFormatter DATE_AND_TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
@@ -25,15 +29,6 @@ final class EventText {
      * CLOSED_HERE: }.
      */
     private static final Pattern INTERNAL_CODES = Pattern.compile("#[0-9]{10,}|\\b[A-Z]+(_[A-Z]+)+: ");
-
-    private final ZoneId zone;
-    private final LocalDate today;
-
-    /** @param today the current date; entries of other days are shown with their date */
-    EventText(ZoneId zone, LocalDate today) {
-        this.zone = zone;
-        this.today = today;
-    }
 
     /**
      * Formats an entry, as in {@code 12:00:01.123 parent node-2 -> node-4 (node-2 was lost), 312 ms without a parent, round trip 0.4 ms, 0.9 ms from the

@@ -2,7 +2,6 @@ package dev.banyan.server.cli.inspect;
 
 import dev.banyan.server.admin.json.TreeReport;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /** Navigates the tree of a {@link TreeReport}, as defined by the parent that each member reports. Tolerates cycles. */
@@ -65,13 +65,11 @@ final class TreeShape {
 
     /** Returns the members from the topmost known ancestor down to this member. */
     List<String> pathTo(String member) {
-        Set<String> upwards = new LinkedHashSet<>();
+        SequencedSet<String> upwards = new LinkedHashSet<>();
         Optional<String> at = Optional.of(member);
         while (at.isPresent() && upwards.add(at.get())) {
             at = node(at.get()).map(TreeReport.Node::parent);
         }
-        List<String> path = new ArrayList<>(upwards);
-        Collections.reverse(path);
-        return path;
+        return List.copyOf(upwards.reversed());
     }
 }

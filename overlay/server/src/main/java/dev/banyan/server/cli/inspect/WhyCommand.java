@@ -30,12 +30,10 @@ public final class WhyCommand extends AdminCommand implements Runnable {
     @Override
     public void run() {
         WhyReport report = node.client().explainParent(member);
-        if (json) {
-            console.printJson(report);
-        } else {
-            ZoneId zone = ZoneId.systemDefault();
-            WhyText.of(report, new EventText(zone, LocalDate.now(zone)), console.resultColumns())
-                    .forEach(console::print);
-        }
+        ZoneId zone = ZoneId.systemDefault();
+        console.printResult(
+                json,
+                report,
+                () -> WhyText.of(report, new EventText(zone, LocalDate.now(zone)), console.resultColumns()));
     }
 }

@@ -17,26 +17,16 @@ import java.nio.file.Files;
 import java.util.Optional;
 
 /** Enrols a pod that is not the certificate issuer, after discarding any identity from another cluster. Blocking. */
-final class JoiningPod {
+record JoiningPod(Pod pod, KubernetesApi api, Console console) {
     /** The name of the file in {@link Pod#output} that passes the join token to the node. */
     static final String TOKEN_FILE = "join-token";
 
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
-    private final Pod pod;
-    private final KubernetesApi api;
-    private final Console console;
-
     /** Obtains the pod's certificate with a join token that also requires the pod's service account token. */
     interface Joiner {
         /** Returns the reason why the pod must wait; empty if it has a certificate. */
         Optional<String> join(JoinToken token) throws IOException;
-    }
-
-    JoiningPod(Pod pod, KubernetesApi api, Console console) {
-        this.pod = pod;
-        this.api = api;
-        this.console = console;
     }
 
     /** Makes one attempt to prepare the pod. Returns the reason why the pod must wait; empty if the node can start. */

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -209,21 +210,12 @@ public final class PublishCommand extends AdminCommand implements Runnable {
         if (storedCopies != null) {
             return acknowledgement.number() + ": stored on " + Format.count(storedCopies, "node", "nodes");
         }
-        StringBuilder text = new StringBuilder()
-                .append(acknowledgement.number())
-                .append(": acknowledged by ")
-                .append(Format.count(acknowledgement.members(), "member", "members"));
-        acknowledgement
-                .departed()
-                .forEach(departure -> text.append(", not by ")
-                        .append(departure.member())
-                        .append(" (")
-                        .append(causeText(departure.cause()))
-                        .append(')'));
-        if (acknowledgement.rootChanged()) {
-            text.append("; the root may have changed during delivery");
-        }
-        return text.toString();
+        return acknowledgement.number() + ": acknowledged by "
+                + Format.count(acknowledgement.members(), "member", "members")
+                + acknowledgement.departed().stream()
+                        .map(departure -> ", not by " + departure.member() + " (" + causeText(departure.cause()) + ")")
+                        .collect(Collectors.joining())
+                + (acknowledgement.rootChanged() ? "; the root may have changed during delivery" : "");
     }
 
     private static String causeText(String cause) {

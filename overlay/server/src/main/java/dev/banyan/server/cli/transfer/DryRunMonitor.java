@@ -13,16 +13,8 @@ import java.util.Collections;
 import java.util.List;
 
 /** Waits until the recipients of {@code send --dry-run} have reported how much data they need, and prints the result. Not thread-safe. */
-final class DryRunMonitor {
+record DryRunMonitor(Console console, boolean json) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-
-    private final Console console;
-    private final boolean json;
-
-    DryRunMonitor(Console console, boolean json) {
-        this.console = console;
-        this.json = json;
-    }
 
     /** @throws CommandFailedException if the dry run fails, has no recipient, or a recipient would miss the file */
     void follow(AdminClient client, SendReport initial) {
