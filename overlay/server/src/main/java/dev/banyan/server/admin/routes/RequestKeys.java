@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.digest.Sha256;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -15,7 +15,7 @@ final class RequestKeys {
     /** A key's latest use. The body's digest identifies a repetition even after the upload that it names is deleted. */
     private record Use(String bodyDigest, String commandDigest) {}
 
-    private final Map<String, Use> uses = new LinkedHashMap<>();
+    private final Map<String, Use> uses = new BoundedMap<>(KEYS_MAX);
 
     /**
      * Returns the key under which the command takes effect once. The key includes a digest of the command, so that
@@ -38,9 +38,6 @@ final class RequestKeys {
                     "this Idempotency-Key was used for a request with other content or options; use a new key");
         }
         uses.put(key, use);
-        if (uses.size() > KEYS_MAX) {
-            uses.remove(uses.keySet().iterator().next());
-        }
         return key + use.commandDigest;
     }
 }

@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.server.access.Caller;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Remembers the access grant of the caller that started each transfer. Thread-safe. */
@@ -10,13 +10,10 @@ final class TransferOwners {
     private static final int TRANSFERS_MAX = 4096;
 
     /** Oldest first. */
-    private final Map<String, String> grantIdsByTransfer = new LinkedHashMap<>();
+    private final Map<String, String> grantIdsByTransfer = new BoundedMap<>(TRANSFERS_MAX);
 
     synchronized void add(Caller caller, String transferId) {
         grantIdsByTransfer.put(transferId, caller.grant().id());
-        if (grantIdsByTransfer.size() > TRANSFERS_MAX) {
-            grantIdsByTransfer.remove(grantIdsByTransfer.keySet().iterator().next());
-        }
     }
 
     synchronized boolean isOwner(Caller caller, String transferId) {

@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.upload;
 
-import java.util.LinkedHashMap;
+import dev.banyan.overlay.base.BoundedMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +19,7 @@ final class RequestResults<R> {
     private record Key(Upload.Owner owner, String requestKey) {}
 
     /** Guarded by this object. */
-    private final Map<Key, CompletableFuture<R>> results = new LinkedHashMap<>();
+    private final Map<Key, CompletableFuture<R>> results = new BoundedMap<>(RESULTS_MAX);
 
     /** @param requestKey the idempotency key; if it is empty, the request is always executed */
     CompletionStage<R> executeOnce(Upload.Owner owner, String requestKey, Supplier<CompletionStage<R>> request) {
@@ -36,9 +36,6 @@ final class RequestResults<R> {
             }
             result = startOutsideLock.thenCompose(Supplier::get);
             results.put(key, result);
-            if (results.size() > RESULTS_MAX) {
-                results.remove(results.keySet().iterator().next());
-            }
         }
         startOutsideLock.complete(request);
         return result.copy();

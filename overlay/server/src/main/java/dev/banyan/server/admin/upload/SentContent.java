@@ -1,9 +1,9 @@
 package dev.banyan.server.admin.upload;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.server.access.Caller;
 import java.io.IOException;
-import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,13 +19,10 @@ final class SentContent {
 
     private record Entry(String grantId, String digest) {}
 
-    private final Set<Entry> entries = new LinkedHashSet<>();
+    private final Set<Entry> entries = BoundedMap.newSet(ENTRIES_MAX);
 
     synchronized void add(Caller caller, ChunkIndex content) {
         entries.add(new Entry(caller.grant().id(), content.digest()));
-        if (entries.size() > ENTRIES_MAX) {
-            entries.remove(entries.iterator().next());
-        }
     }
 
     private synchronized boolean contains(Entry entry) {

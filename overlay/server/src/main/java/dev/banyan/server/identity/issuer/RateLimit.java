@@ -1,7 +1,7 @@
 package dev.banyan.server.identity.issuer;
 
+import dev.banyan.overlay.base.BoundedMap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -14,7 +14,7 @@ final class RateLimit {
     private final long intervalNanos;
 
     /** By key, the time at which its bucket is full again; the key with the oldest last event is first. */
-    private final Map<String, Long> fullAtNanos = new LinkedHashMap<>();
+    private final Map<String, Long> fullAtNanos = new BoundedMap<>(KEYS_MAX);
 
     /** Allows a burst of events, and then one per interval. */
     RateLimit(int burst, Duration interval) {
@@ -30,8 +30,5 @@ final class RateLimit {
     void recordEvent(String key, long nowNanos) {
         Long before = fullAtNanos.remove(key);
         fullAtNanos.put(key, (before == null || before - nowNanos < 0 ? nowNanos : before) + intervalNanos);
-        if (fullAtNanos.size() > KEYS_MAX) {
-            fullAtNanos.remove(fullAtNanos.keySet().iterator().next());
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror.http;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.OriginResponse;
@@ -8,7 +9,6 @@ import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.Status;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ final class HubHeadCache {
 
     private final Duration lifetime;
     private final LongSupplier nanoClock;
-    private final Map<String, CachedHead> headsByKey = new LinkedHashMap<>();
+    private final Map<String, CachedHead> headsByKey = new BoundedMap<>(ENTRIES_MAX);
 
     /** @param lifetime how long a cached response is reused for every kind of request; may be zero */
     HubHeadCache(Duration lifetime, LongSupplier nanoClock) {
@@ -97,9 +97,6 @@ final class HubHeadCache {
         }
         headsByKey.remove(key);
         headsByKey.put(key, candidate);
-        if (headsByKey.size() > ENTRIES_MAX) {
-            headsByKey.remove(headsByKey.keySet().iterator().next());
-        }
         return Optional.empty();
     }
 }

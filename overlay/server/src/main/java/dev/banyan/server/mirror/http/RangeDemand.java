@@ -1,9 +1,9 @@
 package dev.banyan.server.mirror.http;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.server.mirror.common.ByteRange;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -31,7 +31,7 @@ final class RangeDemand {
     private static final Duration ARRIVAL_SPREAD = Duration.ofMillis(500);
 
     /** The least recently requested comes first. */
-    private final Map<String, FileRequests> files = new LinkedHashMap<>();
+    private final Map<String, FileRequests> files = new BoundedMap<>(FILES_MAX);
 
     /** Returns what a client program has recently requested of the content with this cache key. */
     synchronized FileRequests of(String client, String key, long fileBytes, long nowNanos) {
@@ -42,9 +42,6 @@ final class RangeDemand {
         }
         file.usedNanos = nowNanos;
         files.put(id, file);
-        if (files.size() > FILES_MAX) {
-            files.remove(files.keySet().iterator().next());
-        }
         return file;
     }
 

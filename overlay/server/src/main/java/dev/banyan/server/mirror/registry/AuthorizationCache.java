@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.registry;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.digest.Sha256;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -19,7 +19,7 @@ final class AuthorizationCache {
     private record Check(long startNanos, CompletableFuture<OptionalLong> bytes) {}
 
     private final Duration lifetime;
-    private final Map<String, Check> checks = new LinkedHashMap<>();
+    private final Map<String, Check> checks = new BoundedMap<>(ENTRIES_MAX);
 
     /** @param lifetime how long a check may be reused; zero disables reuse */
     AuthorizationCache(Duration lifetime) {
@@ -40,9 +40,6 @@ final class AuthorizationCache {
     synchronized void add(String request, long startNanos, CompletableFuture<OptionalLong> bytes) {
         if (isEnabled()) {
             checks.put(Sha256.hex(request), new Check(startNanos, bytes));
-        }
-        if (checks.size() > ENTRIES_MAX) {
-            checks.remove(checks.keySet().iterator().next());
         }
     }
 

@@ -2,6 +2,7 @@ package dev.banyan.server.mirror.registry;
 
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.files.fetch.FetchResources;
 import dev.banyan.overlay.files.fetch.origin.OriginClient;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
@@ -21,7 +22,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +75,7 @@ final class PublicImages {
             new ThreadPoolExecutor.DiscardPolicy());
 
     /** The last result of an anonymous check, by the URL of the repository. Used only on the thread of {@link #checker}. */
-    private final Map<String, AnonymousAccess> accessByRepository = new LinkedHashMap<>();
+    private final Map<String, AnonymousAccess> accessByRepository = new BoundedMap<>(REPOSITORIES_MAX);
 
     /** @param tokenHeaders the headers of an anonymous client; empty if the registry has refused anonymous access */
     private record AnonymousAccess(long sinceMillis, Optional<Map<String, String>> tokenHeaders) {}
@@ -307,9 +307,6 @@ final class PublicImages {
                     repository,
                     new AnonymousAccess(
                             System.currentTimeMillis(), isRefusal(response) ? Optional.empty() : Optional.of(headers)));
-            if (accessByRepository.size() > REPOSITORIES_MAX) {
-                accessByRepository.remove(accessByRepository.keySet().iterator().next());
-            }
             if (!Status.isOutage(response.status())) {
                 recordAnonymous(request, response);
             }
