@@ -13,20 +13,12 @@ import java.util.List;
  * Measures the CPU time of a process that receives, stores and forwards a file. A chain of three Banyan nodes alternates with a
  * chain of plain sockets, and all rounds use the same processes.
  */
-public final class ReceiveBench {
+public record ReceiveBench(ReceiveOptions options, Watcher watcher) {
     /** The recipients in a chain: the measured relay and its child. */
     private static final int RECIPIENTS = 2;
 
     /** Warm-up ends after this many consecutive turns with negligible JIT compilation; high, as turns are short. */
     private static final int SETTLED_TURNS = 10;
-
-    private final ReceiveOptions options;
-    private final Watcher watcher;
-
-    public ReceiveBench(ReceiveOptions options, Watcher watcher) {
-        this.options = options;
-        this.watcher = watcher;
-    }
 
     /** Measures both chains, or throws a {@link BenchException}. */
     public ReceiveReport run() {

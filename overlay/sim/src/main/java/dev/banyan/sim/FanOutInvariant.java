@@ -11,14 +11,7 @@ import java.util.Optional;
  * outboundSlots} limits its outbound slots, which are for children that accept no incoming connections, or that can
  * reach no member with a free ordinary slot. The separate slots for children behind NAT are not checked.
  */
-final class FanOutInvariant implements SimInvariant {
-    private final SimGroup group;
-    private final int outboundSlotsMax;
-
-    FanOutInvariant(SimGroup group, int outboundSlotsMax) {
-        this.outboundSlotsMax = outboundSlotsMax;
-        this.group = group;
-    }
+record FanOutInvariant(SimGroup group, int outboundSlotsMax) implements SimInvariant {
 
     @Override
     public Optional<String> violation(SimView view, int changedNode) {

@@ -242,14 +242,14 @@ public final class SimGroup {
 
     /** Like {@link #send(int, long, int, int)}, but only to the given recipients. */
     public TransferId send(int index, long fileBytes, int chunkBytes, int stripes, RecipientSet recipients) {
-        SimNode source = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
+        SimNode source = running(index);
         simulation.command(index, new SimNode.SendFile(fileBytes, chunkBytes, stripes, recipients));
         return source.transfers().nextId();
     }
 
     /** Like {@link #send(int, long, int, int)}, but for piped content, which is sent while it is being produced. */
     public TransferId send(int index, SimProducer producer, int chunkBytes, int stripes) {
-        SimNode source = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
+        SimNode source = running(index);
         simulation.command(index, new SimNode.SendStream(producer, chunkBytes, stripes));
         return source.transfers().nextId();
     }
@@ -314,8 +314,7 @@ public final class SimGroup {
 
     /** Makes a node open a publisher, and returns its stream. {@code number} counts the node's publishers from 1. */
     public StreamId openPublisher(int index, String topic, int number) {
-        SimNode node = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
-        StreamId stream = new StreamId(topic, node.id(), number);
+        StreamId stream = new StreamId(topic, running(index).id(), number);
         simulation.command(index, new SimLive.Command.Open(stream));
         return stream;
     }
@@ -366,8 +365,7 @@ public final class SimGroup {
         if (event instanceof TreeEvent.Left) {
             int index = SimNames.index(node);
             simulation.at(now + 1, node + " has left", () -> {
-                Optional<SimNode> running = node(index);
-                if (running.isPresent() && running.get().id().equals(node)) {
+                if (node(node).isPresent()) {
                     simulation.crash(index);
                     nodes.set(index, null);
                 }
@@ -414,6 +412,10 @@ public final class SimGroup {
         return Optional.ofNullable(nodeAt(index));
     }
 
+    private SimNode running(int index) {
+        return node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
+    }
+
     /** Returns the running node at an index; null if there is none. */
     @Nullable
     SimNode nodeAt(int index) {
@@ -444,11 +446,6 @@ public final class SimGroup {
     /** Describes why the running nodes do not form a single tree; empty if they do. */
     public Optional<String> treeDefect() {
         return TreeShape.treeDefect(this);
-    }
-
-    /** The maximum number of children of a member, not counting its outbound and NAT slots. */
-    public int fanOut() {
-        return settings.fanOut();
     }
 
     /**

@@ -76,16 +76,12 @@ final class SimLinks {
 
     /** Closes a link that is open or being dialled. */
     void close(long link, String reason) {
-        forget(link);
+        closed(link);
         shell.addEffect(new SimEffect.CloseLink(link, reason));
     }
 
     /** Forgets a link that has been closed by the peer or by a fault. */
     void closed(long link) {
-        forget(link);
-    }
-
-    private void forget(long link) {
         if (openLinks.removeIf(state -> state.link == link)) {
             restingLinksChanged = true;
             wakeStale = true;

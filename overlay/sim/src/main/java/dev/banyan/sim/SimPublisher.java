@@ -26,11 +26,6 @@ public final class SimPublisher {
         this.stream = stream;
     }
 
-    /** The stream that this application publishes. */
-    public StreamId stream() {
-        return stream;
-    }
-
     /** The receipts received so far, in order. */
     public List<LiveEffect.ReceiptReady> receipts() {
         return List.copyOf(receipts);

@@ -5,12 +5,7 @@ import dev.banyan.tree.sim.SimView;
 import java.util.Optional;
 
 /** Checks that no node holds more bytes of a transfer in memory than the transfer's window. */
-final class TransferBoundInvariant implements SimInvariant {
-    private final SimGroup group;
-
-    TransferBoundInvariant(SimGroup group) {
-        this.group = group;
-    }
+record TransferBoundInvariant(SimGroup group) implements SimInvariant {
 
     @Override
     public Optional<String> violation(SimView view, int changedNode) {

@@ -20,17 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Checks the {@link Promise}s about membership (M1 to M4) and about the progress of each feature (L1). */
-final class ClusterChecks {
+record ClusterChecks(History history, Findings findings) {
     /** The longest time after the tree's repair until a node learns that a member is lost, or has returned. */
     private static final long REPORT_DELAY_MILLIS = 15_000;
-
-    private final History history;
-    private final Findings findings;
-
-    ClusterChecks(History history, Findings findings) {
-        this.history = history;
-        this.findings = findings;
-    }
 
     void run(Set<Feature> features) {
         for (Event<Incident.Stopped> stop : history.all(Incident.Stopped.class)) {

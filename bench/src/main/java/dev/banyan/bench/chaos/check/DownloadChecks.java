@@ -9,14 +9,7 @@ import dev.banyan.bench.chaos.history.Result;
 import java.util.stream.Stream;
 
 /** Checks the {@link Promise}s on downloads: correct content (G1), durable cache (G2), no partial output (X1). */
-final class DownloadChecks {
-    private final History history;
-    private final Findings findings;
-
-    DownloadChecks(History history, Findings findings) {
-        this.history = history;
-        this.findings = findings;
-    }
+record DownloadChecks(History history, Findings findings) {
 
     void run() {
         for (Event<Downloaded> event : history.all(Downloaded.class)) {

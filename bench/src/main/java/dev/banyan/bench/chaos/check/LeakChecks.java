@@ -12,20 +12,12 @@ import java.util.List;
  * the rest, the median of the last quarter may exceed the median of the first quarter by at most a tenth or a small
  * fixed amount, whichever is greater.
  */
-final class LeakChecks {
+record LeakChecks(History history, Findings findings) {
     /** Nodes keep old data for 10 minutes, so in a shorter run, usage may still be growing after the first third. */
     private static final Duration CHECKED_SPAN_MIN = Duration.ofMinutes(45);
 
     private static final long MIB = 1 << 20;
     private static final int GROWTH_PERCENT_MAX = 10;
-
-    private final History history;
-    private final Findings findings;
-
-    LeakChecks(History history, Findings findings) {
-        this.history = history;
-        this.findings = findings;
-    }
 
     void run() {
         history.byNode(Usage.class).forEach((node, samples) -> {

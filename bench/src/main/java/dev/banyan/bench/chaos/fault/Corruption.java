@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Injects {@link FaultKind#CORRUPT}: flips bits in the nodes' stored content, partial copies, metadata and durable messages. */
-final class Corruption {
+record Corruption(Recorder recorder, Random random) {
     /** Smaller files count as metadata. A corruption fault also waits for a partial copy of this size. */
     static final int CONTENT_BYTES_MIN = 64 << 10;
 
@@ -62,14 +62,6 @@ final class Corruption {
     private static final int READ_BYTES_MAX = 32 << 20;
 
     private record Candidate(Path file, BasicFileAttributes attributes, long changedMillis) {}
-
-    private final Recorder recorder;
-    private final Random random;
-
-    Corruption(Recorder recorder, Random random) {
-        this.recorder = recorder;
-        this.random = random;
-    }
 
     /**
      * Damages each node's partial copies, about half of its newest files, and some older ones. Then damages some

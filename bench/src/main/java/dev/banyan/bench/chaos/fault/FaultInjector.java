@@ -15,8 +15,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** Injects and repairs faults. Thread-safe, but only one thread at a time may inject network faults. */
-public final class FaultInjector {
+/**
+ * Injects and repairs faults. Thread-safe, but only one thread at a time may inject network faults.
+ *
+ * @param period the phase of fault injection; when it ends, the faults in progress are repaired at once
+ * @param kinds all kinds of fault that the run injects
+ */
+public record FaultInjector(Cluster cluster, Recorder recorder, Period period, Set<FaultKind> kinds) {
     private static final Duration STARVED_RUN_TIME = Duration.ofMillis(40);
     private static final Duration STARVED_SUSPENSION = STARVED_RUN_TIME.multipliedBy(19);
     private static final List<Integer> LOSS_PERCENTS = List.of(2, 10, 30);
@@ -34,22 +39,6 @@ public final class FaultInjector {
     private static final long DIRECT_IO_COPY_BYTES = 18 << 20;
 
     private static final Duration POLL = Duration.ofMillis(100);
-
-    private final Cluster cluster;
-    private final Recorder recorder;
-    private final Period period;
-    private final Set<FaultKind> kinds;
-
-    /**
-     * @param period the phase of fault injection; when it ends, the faults in progress are repaired at once
-     * @param kinds all kinds of fault that the run injects
-     */
-    public FaultInjector(Cluster cluster, Recorder recorder, Period period, Set<FaultKind> kinds) {
-        this.cluster = cluster;
-        this.recorder = recorder;
-        this.period = period;
-        this.kinds = kinds;
-    }
 
     /** Injects faults one after the other until the period ends. Returns once the last one is repaired. */
     public void run(List<PlannedFault> faults) throws IOException {

@@ -12,19 +12,14 @@ import java.nio.file.Path;
 /**
  * The files in the state directory through which local tools find the admin API and authenticate. Each has one line, is
  * replaced atomically and is readable only by the node's user.
+ *
+ * @param stateDirectory must exist, and must not be shared with another node
  */
-public final class AdminFiles {
+public record AdminFiles(Path stateDirectory) {
     /** Name of the file with the token. */
     public static final String TOKEN = "admin.token";
     /** Name of the file with the address, {@code HOST:PORT}. */
     public static final String ADDRESS = "admin.address";
-
-    private final Path stateDirectory;
-
-    /** @param stateDirectory must exist, and must not be shared with another node */
-    public AdminFiles(Path stateDirectory) {
-        this.stateDirectory = stateDirectory;
-    }
 
     /**
      * Generates a token and writes it to {@value #TOKEN}, replacing the previous one.

@@ -55,7 +55,7 @@ public record TopicLine(
     public static final String REPLACED = "REPLACED";
 
     public static TopicLine ready() {
-        return new TopicLine(READY, null, null, null, null, null, null, null, null, null, null, null, null, null);
+        return status(READY, null, null);
     }
 
     public static TopicLine error(String message) {
@@ -63,7 +63,7 @@ public record TopicLine(
     }
 
     public static TopicLine error(String message, @Nullable String cause) {
-        return new TopicLine(ERROR, null, null, null, null, null, null, null, null, cause, message, null, null, null);
+        return status(ERROR, cause, message);
     }
 
     /** Returns the notice of an interruption. It is encoded as an empty gap, so that every client that handles gaps sees it. */
@@ -72,21 +72,7 @@ public record TopicLine(
     }
 
     private static TopicLine interrupted(boolean sparesStored) {
-        return new TopicLine(
-                GAP,
-                "",
-                null,
-                null,
-                null,
-                null,
-                null,
-                1L,
-                0L,
-                INTERRUPTED,
-                null,
-                null,
-                null,
-                sparesStored ? true : null);
+        return gap("", 1, 0, INTERRUPTED, null, sparesStored ? true : null);
     }
 
     /** Returns a copy that a durable subscriber can acknowledge. */
@@ -113,8 +99,7 @@ public record TopicLine(
             return interrupted(delivery.sparesStoredMessages());
         }
         if (delivery.marksEndOfReplay()) {
-            return new TopicLine(
-                    REPLAYED, null, null, null, null, null, null, null, null, null, null, null, null, null);
+            return status(REPLAYED, null, null);
         }
         String publisherId = delivery.publisher().toString();
         return switch (delivery) {
@@ -136,30 +121,23 @@ public record TopicLine(
                         null,
                         null);
             }
-            case Delivery.Gap<byte[]> gap -> {
-                String why = gap.reason().name();
-                yield new TopicLine(
-                        GAP,
-                        publisherId,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        gap.from(),
-                        gap.to(),
-                        why,
-                        null,
-                        topic,
-                        null,
-                        null);
-            }
+            case Delivery.Gap<byte[]> gap ->
+                gap(publisherId, gap.from(), gap.to(), gap.reason().name(), topic, null);
             case Delivery.PublisherEnded<byte[]> end -> {
                 String why = end.cause().name();
                 yield new TopicLine(
                         ENDED, publisherId, null, null, null, null, null, null, null, why, null, topic, null, null);
             }
         };
+    }
+
+    private static TopicLine status(String type, @Nullable String cause, @Nullable String error) {
+        return new TopicLine(type, null, null, null, null, null, null, null, null, cause, error, null, null, null);
+    }
+
+    private static TopicLine gap(
+            String publisher, long from, long to, String cause, @Nullable String topic, @Nullable Boolean spares) {
+        return new TopicLine(GAP, publisher, null, null, null, null, null, from, to, cause, null, topic, null, spares);
     }
 
     private static Map<String, String> headersAsText(Headers headers) {

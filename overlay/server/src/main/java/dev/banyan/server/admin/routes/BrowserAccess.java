@@ -16,15 +16,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * Lets a web page use a topic token that lists the page's origin. Implements CORS, and accepts the token in the URL of a
  * subscription, because an {@code EventSource} cannot set headers. Responses never allow cookies. Thread-safe.
  */
-final class BrowserAccess {
+record BrowserAccess(TopicTokens tokens) {
     private static final String TOKEN_PARAMETER = "access_token";
     private static final String PREFLIGHT_MAX_AGE_SECONDS = "600";
-
-    private final TopicTokens tokens;
-
-    BrowserAccess(TopicTokens tokens) {
-        this.tokens = tokens;
-    }
 
     /** Returns the permissions of the request's topic token. A token in the URL must list the page's origin. */
     Optional<TopicAccess> topicAccess(HttpRequest request) {

@@ -23,10 +23,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  *   <li>Each element of {@code footer} is an example shell command, or a {@code # comment} on the next example.
  * </ul>
  */
-public final class CommandHelp {
+public record CommandHelp(CommandSpec spec) {
     private static final List<String> LISTED_FIRST = List.of("list", "status", "limit");
-
-    private final CommandSpec spec;
 
     /** A row of a two-column list, such as an option and its description. */
     public record Entry(String term, String text) {}
@@ -36,10 +34,6 @@ public final class CommandHelp {
         public boolean isPreformatted() {
             return text.startsWith(" ");
         }
-    }
-
-    public CommandHelp(CommandSpec spec) {
-        this.spec = spec;
     }
 
     /** Returns the full name, such as {@code banyan state put}. */
