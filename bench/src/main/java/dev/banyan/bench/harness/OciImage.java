@@ -2,7 +2,6 @@ package dev.banyan.bench.harness;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.banyan.overlay.base.digest.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,7 +26,7 @@ public record OciImage(Path layout, Path manifest, Path config, List<Path> layer
         ObjectNode manifest = JsonTrees.object().put("schemaVersion", 2).put("mediaType", MANIFEST_TYPE);
         List<Path> layers = new ArrayList<>();
         for (byte[] content : contents) {
-            diffIds.add(Sha256.prefixedHex(content));
+            diffIds.add(Digests.of(content));
             ObjectNode descriptor = manifest.withArrayProperty("layers").addObject();
             layers.add(writeBlob(
                     blobs, descriptor, gzip ? "layer.v1.tar+gzip" : "layer.v1.tar", gzip ? gzip(content) : content));
@@ -43,14 +42,14 @@ public record OciImage(Path layout, Path manifest, Path config, List<Path> layer
 
     /** Returns the digest of one of the image's blobs. */
     public static String digest(Path blob) {
-        return Sha256.PREFIX + blob.getFileName();
+        return Digests.PREFIX + blob.getFileName();
     }
 
     /** Writes a blob, and fills in its descriptor. */
     private static Path writeBlob(Path blobs, ObjectNode descriptor, String type, byte[] content) throws IOException {
-        String digest = Sha256.prefixedHex(content);
+        String digest = Digests.of(content);
         descriptor.put("mediaType", TYPE_PREFIX + type).put("digest", digest).put("size", content.length);
-        return Files.write(blobs.resolve(digest.substring(Sha256.PREFIX.length())), content);
+        return Files.write(blobs.resolve(digest.substring(Digests.PREFIX.length())), content);
     }
 
     private static byte[] gzip(byte[] content) throws IOException {

@@ -6,7 +6,7 @@ import dev.banyan.bench.chaos.history.Copy;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Operation;
 import dev.banyan.bench.chaos.history.Result;
-import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.bench.harness.Digests;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +83,7 @@ final class Downloader extends Workload {
     }
 
     private String digest(Content file) {
-        return Sha256.prefixedHex(file.file(currentVersion(file)));
+        return Digests.of(file.file(currentVersion(file)));
     }
 
     /** @param mustBeCached whether the content must come from the node's own cache */

@@ -8,9 +8,9 @@ import dev.banyan.bench.chaos.history.Copy;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.harness.Digests;
 import dev.banyan.bench.harness.OciImage;
 import dev.banyan.bench.harness.Parallel;
-import dev.banyan.overlay.base.digest.Sha256;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +87,7 @@ final class ImagePusher extends Workload {
         if (manifest.isEmpty()) {
             return Optional.empty();
         }
-        int pulledVersion = versionsByDigest.getOrDefault(Sha256.prefixedHex(manifest.get()), Copy.UNKNOWN);
+        int pulledVersion = versionsByDigest.getOrDefault(Digests.of(manifest.get()), Copy.UNKNOWN);
         if (pulledVersion == Copy.UNKNOWN) {
             return Optional.of(
                     new Copy(pulledVersion, List.of(new Copy.Defect("nobody has pushed this manifest", ""))));
@@ -99,7 +99,7 @@ final class ImagePusher extends Workload {
             if (blob.isEmpty()) {
                 return Optional.empty();
             }
-            if (!Sha256.prefixedHex(blob.get()).equals(digest)) {
+            if (!Digests.of(blob.get()).equals(digest)) {
                 defects.add(new Copy.Defect("the blob " + digest + " has other content", ""));
             }
         }

@@ -5,7 +5,7 @@ import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.history.Copy;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Recorder;
-import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.bench.harness.Digests;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ final class ReceivedFiles {
     /** Maps a file's digest to its version, because the label that the hook logs might be that of a newer version. */
     void rememberDigest(Content content, int version) {
         if (!content.directory()) {
-            versionsByDigest.put(Sha256.prefixedHex(content.file(version)), version);
+            versionsByDigest.put(Digests.of(content.file(version)), version);
         }
     }
 
@@ -126,7 +126,7 @@ final class ReceivedFiles {
                                 fields[0],
                                 fields[1],
                                 versionsByDigest.getOrDefault(
-                                        Sha256.PREFIX + fields[1], Content.versionOf(fields[2])))));
+                                        Digests.PREFIX + fields[1], Content.versionOf(fields[2])))));
     }
 
     private synchronized void readDeploySteps() throws IOException {
