@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends authenticated requests to a node's admin API or remote port, and turns failures into messages for the user. A {@code target} is an encoded path
  * with an optional query. A {@code body} is a request record; it is declared as {@code Object} so that bytecode verification
- * does not load every record at start-up. Streams, {@link #upload} and probes need a local node. Not thread-safe.
+ * does not load every record at start-up. Streams, uploads and probes need a {@link #local} node. Not thread-safe.
  */
 abstract class AdminConnection {
     /** Longer than a working node stays silent. A slow response can take longer, because it sends keep-alives. */

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -72,9 +71,8 @@ public final class StoreCommand extends AdminCommand {
                     @Nullable
                     String where,
             @Option(names = "--json", description = "Print the result as one JSON object.") boolean json) {
-        StorageReport report = node.client()
-                .storage()
-                .usage(all, TargetOptions.selector(Stream.ofNullable(where).toList()));
+        StorageReport report =
+                node.client().storage().usage(all, TargetOptions.selector(where == null ? List.of() : List.of(where)));
         if (json) {
             console.printJson(report);
         } else if (all || where != null) {

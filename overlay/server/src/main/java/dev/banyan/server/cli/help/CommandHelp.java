@@ -106,7 +106,7 @@ public record CommandHelp(CommandSpec spec) {
     private List<Entry> options(Predicate<OptionSpec> filter) {
         return spec.options().stream()
                 .filter(option -> !option.hidden() && filter.test(option))
-                .sorted(Comparator.comparing(OptionSpec::inherited).thenComparing(OptionSpec::order))
+                .sorted(Comparator.comparing(OptionSpec::inherited).thenComparingInt(OptionSpec::order))
                 .map(option -> entry(String.join(", ", option.names()) + valueSuffix(option), option))
                 .toList();
     }

@@ -6,7 +6,7 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /** Prints the tables of topics, stores and durable subscribers, separated by blank lines. Omits empty tables. */
 final class TopicTables {
@@ -34,7 +34,7 @@ final class TopicTables {
     void printStatus(TopicStatus status) {
         status.lines().forEach(console::print);
         hasPrinted = true;
-        notePartial(Stream.ofNullable(status.live()).toList());
+        notePartial(Optional.ofNullable(status.live()).stream().toList());
         printDurable(status.durable());
         noteIncomplete(status.durable());
     }

@@ -217,7 +217,7 @@ public final class SubscribeCommand extends AdminCommand implements Runnable {
                             e);
                 }
                 // The node redelivers the message on the next connection, or moves it to the dead-letter topic.
-                console.notice(e.getMessage());
+                console.notice(String.valueOf(e.getMessage()));
             }
         }
     }
