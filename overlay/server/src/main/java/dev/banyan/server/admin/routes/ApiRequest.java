@@ -5,6 +5,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.request.RequestReader;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import org.apache.pekko.stream.javadsl.Sink;
 import scala.Option;
 
 /**
@@ -27,6 +29,9 @@ import scala.Option;
 abstract class ApiRequest {
     /** A smaller body is bounded by the number of connections instead of {@link PortRoutes#bodyBytes}. */
     private static final int UNRESERVED_BYTES_MAX = 64 << 10;
+
+    private static final long DISCARDED_BYTES_MAX = 16 << 20;
+    private static final Duration DISCARD_IDLE_TIMEOUT = Duration.ofMillis(500);
 
     final HttpRequest http;
     final ApiRoute route;
@@ -72,7 +77,7 @@ abstract class ApiRequest {
         long max = route.bodyBytesMax.orElse((long) port().settings.requestLimitBytes());
         long bytes = http.entity().getContentLengthOption().orElse(max);
         if (bytes > max) {
-            throw new EntityStreamSizeException(max, Option.empty());
+            return refuseBody(new EntityStreamSizeException(max, Option.empty()));
         }
         int reserved = bytes > UNRESERVED_BYTES_MAX ? (int) bytes : 0;
         if (!port().bodyBytes.tryAcquire(reserved)) {
@@ -91,6 +96,28 @@ abstract class ApiRequest {
                         port().system.executionContext())
                 .whenComplete((_, _) -> port().bodyBytes.release(reserved));
         return onSuccess(handled, result -> result);
+    }
+
+    /**
+     * Fails the request because its announced body is too long. First discards a body of moderate length while it keeps
+     * arriving, because a client that is still writing when the connection closes gets a reset instead of the response.
+     */
+    Route refuseBody(RuntimeException cause) {
+        boolean isOnItsWay = http.entity().getContentLengthOption().orElse(Long.MAX_VALUE) <= DISCARDED_BYTES_MAX
+                && http.getHeader("Expect").isEmpty();
+        if (!isOnItsWay) {
+            throw cause;
+        }
+        CompletionStage<Boolean> discarded = http.entity()
+                .withoutSizeLimit()
+                .getDataBytes()
+                .idleTimeout(DISCARD_IDLE_TIMEOUT)
+                .completionTimeout(port().settings.requestTimeout().dividedBy(2))
+                .runWith(Sink.ignore(), port().system)
+                .handle((_, _) -> true);
+        return onSuccess(discarded, _ -> {
+            throw cause;
+        });
     }
 
     /** Returns the body; empty if {@link #readBodyThen} was not called, as for a streamed route. */

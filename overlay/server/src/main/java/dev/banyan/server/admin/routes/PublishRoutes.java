@@ -89,7 +89,7 @@ final class PublishRoutes extends AllDirectives {
         int max = backend.messageBytesMax();
         long bytes = request.entity().getContentLengthOption().orElse(max);
         if (bytes > max) {
-            throw tooLarge();
+            return localRequest.refuseBody(tooLarge());
         }
         return withoutRequestTimeout(() -> {
             AtomicLong reserved = new AtomicLong();

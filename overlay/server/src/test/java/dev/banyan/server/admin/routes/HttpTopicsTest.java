@@ -185,6 +185,24 @@ class HttpTopicsTest {
     }
 
     @Test
+    void aClientThatWritesAllOfAnOverlongBodyBeforeItReadsGetsTheRefusal() throws IOException {
+        HttpRequest request = request("t.long/messages").build();
+        byte[] body = new byte[15 << 20];
+        try (Socket socket = new Socket(request.uri().getHost(), request.uri().getPort())) {
+            String head = "POST %s HTTP/1.1\r\nHost: localhost\r\nAuthorization: %s\r\nContent-Length: %d\r\n\r\n"
+                    .formatted(
+                            request.uri().getPath(),
+                            request.headers().firstValue("Authorization").orElseThrow(),
+                            body.length);
+            socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(body);
+
+            assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
+                    .isEqualTo("HTTP/1.1 413");
+        }
+    }
+
+    @Test
     void aBatchPastALimitIsRefusedBeforeItsEndIsParsed() {
         String tooLong = "{\"messages\":[" + "{\"value\":\"1\"},".repeat(10_001) + "malformed";
         assertThat(post(400, request("t.long/batch"), tooLong).path("error").asText())
