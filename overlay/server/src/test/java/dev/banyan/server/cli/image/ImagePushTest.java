@@ -249,8 +249,9 @@ class ImagePushTest {
     @Test
     @Tag("extended")
     void aRestartDuringARepairDoesNotSendTheTagBack() throws Exception {
-        String first = digest(push("ci", "repaired", "1", "--where", "role=web"));
-        String second = digest(push("ci", "repaired", "2", "--where", "role=web"));
+        // The contents are unique, because the member could otherwise take the manifest from another test's image.
+        String first = digest(push("ci", "repaired", "before the repair", "--where", "role=web"));
+        String second = digest(push("ci", "repaired", "under repair", "--where", "role=web"));
         nodes.stop("ci");
         try {
             Path manifest = stored("repaired").get(0).resolve("blobs/" + second.replace(':', '/'));
