@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "status",
         description = {
             "Show one member and its position in the tree.",
-            "Shows the fields of 'banyan member list', and the parent and children that the member reports. With an access token, the position is omitted.",
+            "Shows the fields of 'banyan member list', and the parent and children that the member reports. With an access token, the position is omitted, and only the membership is checked.",
             "The exit code is 1 if the member is unknown, does not respond, or is not attached to the tree."
         },
         footer = {"banyan member status web-7", "banyan member status web-7 --json"})
@@ -57,7 +57,9 @@ public final class MemberStatusCommand extends AdminCommand implements Runnable 
         Optional<TreeReport.Node> position = tree.flatMap(report -> new TreeShape(report).node(name));
         Report report = new Report(member, position.orElse(null));
         console.printResult(json, report, () -> lines(report));
-        if (tree.isPresent() && position.isEmpty()) {
+        if (tree.isEmpty()) {
+            console.notice("whether " + name + " responds was not checked; run this command on a node's host for that");
+        } else if (position.isEmpty()) {
             throw new CommandFailedException(
                     outage.orElse(name + " did not respond; it may be down or detached from the tree"));
         }

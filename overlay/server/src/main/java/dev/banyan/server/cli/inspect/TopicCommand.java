@@ -60,6 +60,15 @@ public final class TopicCommand extends AdminCommand {
         TopicTables tables = new TopicTables(console);
         if (!status.exists()) {
             tables.noteIncomplete(status.durable());
+            List<String> unavailable = status.durable().stores().stream()
+                    .filter(store -> !store.online() || !store.failure().isEmpty())
+                    .map(DurableReport.StoringNode::node)
+                    .toList();
+            if (!unavailable.isEmpty()) {
+                throw new CommandFailedException(
+                        "the topic '" + topic + "' is not in use, and may be stored on " + Format.names(unavailable)
+                                + ", which is offline or failing; see 'banyan topic list" + node.asArguments() + "'");
+            }
             throw new CommandFailedException("no topic named '" + topic + "' is in use or stored; 'banyan topic list"
                     + node.asArguments() + "' lists the topics");
         }

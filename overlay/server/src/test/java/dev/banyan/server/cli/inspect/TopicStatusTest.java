@@ -19,7 +19,7 @@ class TopicStatusTest extends AdminCommandTest {
         admin.answers("GET /v1/durable", 200, """
                 {"incomplete":["db-3"],
                 "stores":[{"node":"db-1","patterns":["orders.>"],"online":true,"failure":""},
-                {"node":"db-2","patterns":["logs"],"online":false,"failure":""}],
+                {"node":"db-2","patterns":["logs","audit"],"online":false,"failure":""}],
                 "topics":[{"topic":"orders.eu","node":"db-1","messages":29,"bytes":900},
                 {"topic":"logs","node":"db-2","messages":1,"bytes":10}],
                 "subscribers":[{"name":"billing","node":"a","topic":"orders.*","active":true,"lag":3,"lagComplete":true},
@@ -69,6 +69,12 @@ class TopicStatusTest extends AdminCommandTest {
                 .startsWith("{\"topic\":\"logs\",\"live\":null,\"durable\":{")
                 .contains("db-2")
                 .doesNotContain("db-1", "billing");
+    }
+
+    @Test
+    void anIdleTopicWhoseStoreIsOfflineIsNotReportedAsAbsent() {
+        assertThat(run("topic", "status", "audit")).isEqualTo(ExitCode.FAILED);
+        assertThat(recorded.err()).contains("may be stored on db-2");
     }
 
     @Test
