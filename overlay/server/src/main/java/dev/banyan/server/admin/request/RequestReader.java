@@ -41,6 +41,12 @@ public final class RequestReader {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
+    /** Only counts tokens, so it keeps no table of field names, which is slow when all names differ. */
+    private static final JsonFactory COUNTER = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
+            .build();
+
     /** The reflection results for each record type. Cached, because one request can hold thousands of records. */
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
@@ -127,7 +133,7 @@ public final class RequestReader {
     /** Scans the body without keeping anything, because its tree can be 50 times as large. */
     private void checkLimits(byte[] body) throws IOException {
         RequestBody limits = requestType.getAnnotation(RequestBody.class);
-        try (JsonParser parser = MAPPER.createParser(body)) {
+        try (JsonParser parser = COUNTER.createParser(body)) {
             int valueCount = 0;
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 JsonStreamContext parent = parser.getParsingContext();
