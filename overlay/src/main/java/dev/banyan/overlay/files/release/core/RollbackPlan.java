@@ -30,7 +30,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
             throws RollbackRefusedException {
         if (survey.versions().findAny().isEmpty()) {
             throw new RollbackRefusedException(
-                    "no member has received a directory " + name + "; 'banyan release list' lists the directories");
+                    "no responding member has a directory " + name + "; 'banyan release list' lists the directories");
         }
         List<String> selected = filter(survey.members(), member -> selection.isEmpty() || selection.contains(member));
         List<String> running =
