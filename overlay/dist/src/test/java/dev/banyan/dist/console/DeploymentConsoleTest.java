@@ -210,6 +210,8 @@ class DeploymentConsoleTest {
 
             fleet.deploy(checkedBuild("3"), "--min-healthy 0s --environment live")
                     .assertSucceeded();
+            // The page withdraws the actions of a running rollout when it learns of the end.
+            awaitTexts(".state", "rolled back", "succeeded");
             page.controlOf("shop (live)", "Roll back").click();
             fleet.deploy(checkedBuild("4"), "--min-healthy 0s --environment live")
                     .assertSucceeded();
