@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The hook of the canary fails, and its reports pass through a stolen node. "web" is the second wave. */
+@Tag("long")
 class SignedReportsTest {
     private static final String CANARY = "canary";
 
@@ -98,7 +99,6 @@ class SignedReportsTest {
 
     /** The driver waits 30 s for a silent member. A real departure is the best forgery of one. */
     @Test
-    @Tag("long")
     void aCanaryThatIsHiddenAndThenSaidToHaveLeftFailsTheRollout() throws Exception {
         start(StolenNode.Place.ROOT);
         replaceFailures((query, real) -> List.of(Tampering.unsigned(CANARY, as(Report.State.CURRENT, real))));

@@ -13,10 +13,12 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On two processors, one blocking task of the application occupies the whole common pool. */
+@Tag("long")
 class BlockedCommonPoolTest {
     @TempDir
     Path directory;

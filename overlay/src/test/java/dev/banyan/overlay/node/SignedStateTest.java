@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,6 +163,7 @@ class SignedStateTest {
     }
 
     @Test
+    @Tag("long")
     void anOwnerSignsItsValuesAgainWithACertificateOfTheNextCa() throws Exception {
         start(Place.ROOT);
         TestAuthority next = new TestAuthority(directory, "next");

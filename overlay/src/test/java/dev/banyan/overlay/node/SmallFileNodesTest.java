@@ -7,6 +7,7 @@ import dev.banyan.overlay.Transfer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Only Linux reports the round-trip time by which a node recognizes a LAN. */
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class SmallFileNodesTest {
     private static final int BYTES = 2_000_000;
 

@@ -64,6 +64,7 @@ class SignedResponsesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aTamperedResponseIsCountedAndDoesNotDisplaceTheRealOne(StolenNode.Place place) throws Exception {
         start(place);
         Map<String, BiFunction<Asked, Answer, Answer>> attacks = signedAttacks();

@@ -21,10 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The permissions of members in a cluster from {@code init} and {@code join}. "issuer" is the deployer, and "web" has the default permissions. */
+@Tag("long")
 class MemberRightsTest {
     @TempDir
     private static Path directory;
