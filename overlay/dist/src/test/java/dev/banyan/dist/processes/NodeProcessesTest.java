@@ -83,11 +83,10 @@ class NodeProcessesTest {
                 .awaitTransfer("its end", file, t -> t.path("state").asText().equals("COMPLETE"));
         JsonNode transfer = victim.node().transfer(file);
         assertThat(transfer.path("resumedBytes").asLong()).isPositive();
+        // A busy machine pauses upstreams, which are then replaced while they have chunks in flight.
         assertThat(transfer.path("bytesReceived").asLong()
                         - transfer.path("duplicateBytes").asLong())
                 .isEqualTo(FILE_BYTES - transfer.path("resumedBytes").asLong());
-        assertThat(transfer.path("bytesReceived").asLong())
-                .isLessThanOrEqualTo(FILE_BYTES - transfer.path("resumedBytes").asLong());
     }
 
     /** With a single peer, a duplicate can only come from the resumption, not from a change of upstream. */
@@ -267,16 +266,17 @@ class NodeProcessesTest {
     void aTransferIsLimitedAndCancelledWhileItRunsAndNotAfterwards() throws Exception {
         NodeProcess root = fleet.root();
         Path file = fleet.randomFile("cancelled.bin", FILE_BYTES + 2);
-        String path = root.sendSlowly(file);
+        // The transfer must not finish, so it would take minutes at either limit.
+        String path = root.sendAt("800kbit", file);
         for (NodeProcess node : fleet.all()) {
-            awaitLimit(node, file, NodeProcess.SLOWLY);
+            awaitLimit(node, file, "800kbit");
         }
         ProcessFleet.awaitPart(fleet.without(root).get(0), file, 0.01);
 
-        assertThat(root.post(path + "/limit", "{\"limit\": \"4mbit\"}").statusCode())
+        assertThat(root.post(path + "/limit", "{\"limit\": \"400kbit\"}").statusCode())
                 .isEqualTo(200);
         for (NodeProcess node : fleet.all()) {
-            awaitLimit(node, file, "4mbit");
+            awaitLimit(node, file, "400kbit");
         }
         assertThat(root.post(path + "/cancel", "").statusCode()).isEqualTo(200);
 
