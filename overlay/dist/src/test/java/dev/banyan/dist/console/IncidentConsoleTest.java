@@ -43,6 +43,7 @@ import org.openqa.selenium.interactions.Actions;
  * share the nodes and the browser, which take most of the time to start, so those that stop nodes come last.
  */
 @Tag("long")
+@Tag("extended")
 @Execution(ExecutionMode.SAME_THREAD)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @EnabledIf(
@@ -457,7 +458,6 @@ class IncidentConsoleTest {
     }
 
     @Test
-    @Tag("extended")
     @Order(AFTER_THE_OTHERS + 4)
     void everyViewIsReachedByKeyboardAndFitsEachWidth() throws IOException {
         run("state put mode a\n\tb");
