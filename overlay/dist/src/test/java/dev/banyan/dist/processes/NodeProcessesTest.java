@@ -83,10 +83,11 @@ class NodeProcessesTest {
                 .awaitTransfer("its end", file, t -> t.path("state").asText().equals("COMPLETE"));
         JsonNode transfer = victim.node().transfer(file);
         assertThat(transfer.path("resumedBytes").asLong()).isPositive();
-        // A busy machine pauses upstreams, which are then replaced while they have chunks in flight.
         assertThat(transfer.path("bytesReceived").asLong()
                         - transfer.path("duplicateBytes").asLong())
                 .isEqualTo(FILE_BYTES - transfer.path("resumedBytes").asLong());
+        assertThat(transfer.path("bytesReceived").asLong())
+                .isLessThanOrEqualTo(FILE_BYTES - transfer.path("resumedBytes").asLong());
     }
 
     /** With a single peer, a duplicate can only come from the resumption, not from a change of upstream. */

@@ -11,7 +11,14 @@ final class ReadBacklog {
     /** A batch that takes at least this long is slow. Silence is also excused for this long after such a batch. */
     private static final long SLOW_BATCH_NANOS = 50_000_000;
 
+    /**
+     * Two slow batches within this time show a lasting shortage of CPU time, and excuse silence for as long. The loop is
+     * then also slow between batches, while it decrypts the input of other links, and another upstream would not help.
+     */
+    private static final long SHORTAGE_NANOS = 2_000_000_000;
+
     private long batchBeganNanos = TreeProtocol.NEVER;
+    private long slowBatchEndedNanos = Long.MIN_VALUE;
     private long silenceExcusedUntilNanos = Long.MIN_VALUE;
 
     void recordBatchInput(long nowNanos) {
@@ -21,7 +28,9 @@ final class ReadBacklog {
     /** Ends the current batch, if there is one. */
     void batchEnded(long nowNanos) {
         if (batchBeganNanos <= nowNanos - SLOW_BATCH_NANOS) {
-            silenceExcusedUntilNanos = nowNanos + SLOW_BATCH_NANOS;
+            boolean isShortage = slowBatchEndedNanos >= nowNanos - SHORTAGE_NANOS;
+            silenceExcusedUntilNanos = nowNanos + (isShortage ? SHORTAGE_NANOS : SLOW_BATCH_NANOS);
+            slowBatchEndedNanos = nowNanos;
         }
         batchBeganNanos = TreeProtocol.NEVER;
     }

@@ -60,6 +60,18 @@ class UpstreamChoiceTest {
     }
 
     @Test
+    void aNodeThatStallsRepeatedlyKeepsItsUpstreamUntilItHasRecovered() {
+        node.openParent(ALL).open(OTHER, "x", LinkRole.CHILD, ALL).pages(UP);
+        for (int i = 0; i < 2; i++) {
+            node.core.batch(node.nowNanos, (core, now) -> core.frameReceived(now, OTHER, new BulkFrame.Have(0, 0)));
+            node.after(100);
+        }
+
+        assertThat(node.after(1999).upstreamLink(0)).hasValue(UP);
+        assertThat(node.after(1).upstreamLink(0)).hasValue(OTHER);
+    }
+
+    @Test
     void doesNotWaitForAnUpstreamThatWaitsForThisNode() {
         node.openParent(NONE).frame(UP, new BulkFrame.Upstream(new StripeSet(1, 1)));
         node.open(OTHER, "x", LinkRole.CHILD, ALL);
