@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.harness.AdminClient;
 import dev.banyan.bench.harness.BenchException;
 import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.Certificates;
 import dev.banyan.bench.harness.Harness;
 import dev.banyan.bench.harness.Installation;
 import dev.banyan.bench.harness.JsonTrees;
@@ -25,7 +26,7 @@ import java.util.function.IntFunction;
 
 /**
  * A {@code banyan node} process on each host, possibly of different releases: the source is a core node and the root, and the recipients
- * are edge nodes.
+ * are edge nodes. They use TLS, and sign their transfers.
  */
 final class StandaloneGroup implements Distributor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -56,6 +57,7 @@ final class StandaloneGroup implements Distributor {
             Ports ports,
             IntFunction<Map<String, Object>> moreSettings) {
         this.network = network;
+        Certificates authority = new Certificates(harness.scratch().resolve("certificates"));
         for (int host = 0; host < installations.size(); host++) {
             NodeLauncher launcher = new NodeLauncher(
                     nodeName(host),
@@ -66,6 +68,7 @@ final class StandaloneGroup implements Distributor {
             settings.put(
                     "banyan.bulk.receive-directory",
                     launcher.receivedDirectory().toString());
+            settings.putAll(authority.issue(nodeName(host)));
             settings.putAll(moreSettings.apply(host));
             nodes.add(harness.startNode(launcher.configure(settings)));
         }
@@ -80,7 +83,6 @@ final class StandaloneGroup implements Distributor {
 
     private Map<String, Object> settings(int host, Ports ports) {
         Map<String, Object> settings = new LinkedHashMap<>();
-        settings.put("banyan.security.insecure", "on");
         settings.put("banyan.admin.port", 0);
         settings.put("banyan.link.host", network.address(host));
         settings.put("banyan.link.port", host == 0 ? ports.sourceLink() : ports.recipientLink());
