@@ -66,7 +66,7 @@
 
   <properties>
     <!-- The version of all artifacts. VersionCopiesTest copies it to the chart and the manual. -->
-    <revision>0.4.0-SNAPSHOT</revision>
+    <revision>0.4.0</revision>
     <!-- The latest release, with which the profile "released-api" compares the libraries. -->
     <baseline.commit>65136ce6</baseline.commit>
     <baseline.version>0.3.0</baseline.version>

@@ -99,7 +99,7 @@ spec:
               app: banyan-seed
       containers:
         - name: banyan
-          image: registry.example.com/banyan:0.4.0-SNAPSHOT
+          image: registry.example.com/banyan:0.4.0
           env:
             - name: BANYAN_NAME
               valueFrom:
@@ -191,7 +191,7 @@ spec:
         - operator: Exists
       containers:
         - name: banyan
-          image: registry.example.com/banyan:0.4.0-SNAPSHOT
+          image: registry.example.com/banyan:0.4.0
           # Derive the node name from the machine name, with hyphens instead of dots.
           command:
             - sh
