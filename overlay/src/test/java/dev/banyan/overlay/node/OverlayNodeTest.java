@@ -266,7 +266,7 @@ class OverlayNodeTest {
         await("a part at the end of the chain")
                 .until(() ->
                         statusAt(party, last).map(TransferStatus::verifiedBytes).orElse(0L) >= 262_144);
-        // LinkSettings.upBurst may come at once.
+        // LinkSettings.UP_BURST may come at once.
         assertThat(transfer.elapsed())
                 .isGreaterThan(Duration.ofMillis(262_144 * 8 / 800).minusMillis(50));
         assertThat(statusAt(party, last).orElseThrow().limitBitsPerSecond()).isEqualTo(800_000);

@@ -25,7 +25,7 @@ final class ChunkIntake {
         this.parts = parts;
         this.writes = writes;
         this.verifiesOnEventLoop =
-                parts.wiring().settings().verifiesOnEventLoop(header.fileBytes(), header.chunkBytes());
+                BulkSettings.verifiesOnEventLoop(header.fileBytes(), header.chunkBytes());
     }
 
     /** Takes ownership of a received payload, and returns the handle by which the core refers to it. */

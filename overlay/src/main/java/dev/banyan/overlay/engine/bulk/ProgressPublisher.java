@@ -54,10 +54,10 @@ final class ProgressPublisher {
         wiring.listener().sink().onComplete(verifiedFile, false);
     }
 
-    /** Schedules a snapshot to be published within {@link BulkSettings#snapshotInterval}. */
+    /** Schedules a snapshot to be published within {@link BulkSettings#SNAPSHOT_INTERVAL}. */
     void publishSoon() {
         snapshotAlarm.fireBy(wiring.nanoClock().getAsLong()
-                + wiring.settings().snapshotInterval().toNanos());
+                + BulkSettings.SNAPSHOT_INTERVAL.toNanos());
     }
 
     /**

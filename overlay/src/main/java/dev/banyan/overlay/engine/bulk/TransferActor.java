@@ -105,7 +105,7 @@ public final class TransferActor extends LoopActor<TransferCommand> {
         pages = new Pages(core.header());
         codec = new BulkCodec(core.header());
         // The limit must exceed the window, because a peer may send a whole window while the event loop is busy.
-        inboxLimitBytes = Math.max(wiring.settings().inboxBytes(), 2 * core.windowBytes());
+        inboxLimitBytes = Math.max(BulkSettings.INBOX_BYTES, 2 * core.windowBytes());
         run = new TransferRun(this, core, Optional.of(wiring.listener().patchSupplier()));
         progress = new ProgressPublisher(this);
         sampler = new TransferSampler(this);

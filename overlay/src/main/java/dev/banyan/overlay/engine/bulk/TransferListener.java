@@ -22,7 +22,7 @@ public interface TransferListener {
     void forward(TransferEffect.ForGroup effect);
 
     /**
-     * Reports the transfer's statistics: at most once per {@code snapshotInterval}, and also when piped input ends,
+     * Reports the transfer's statistics: at most once per {@code SNAPSHOT_INTERVAL}, and also when piped input ends,
      * just before a final {@link #stateChanged}, and at the end.
      */
     void snapshot(TransferSnapshot snapshot);

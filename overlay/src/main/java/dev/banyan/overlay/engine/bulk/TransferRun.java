@@ -64,8 +64,8 @@ final class TransferRun {
                 this::chunkStored,
                 reason -> input((_, now) -> core.storeFailed(now, reason)),
                 new ChunkWrites.BatchLimits(
-                        Math.min(wiring.settings().writeBatchBytes(), core.windowBytes() / WRITE_BATCHES_PER_WINDOW),
-                        wiring.settings().writeBatchDelayMax().toNanos()),
+                        Math.min(BulkSettings.WRITE_BATCH_BYTES, core.windowBytes() / WRITE_BATCHES_PER_WINDOW),
+                        BulkSettings.WRITE_BATCH_DELAY_MAX.toNanos()),
                 actor::newAlarm,
                 wiring.nanoClock());
         intake = new ChunkIntake(parts, writes);

@@ -128,7 +128,7 @@ public final class LinkService implements AutoCloseable {
                 transport.fileLoops().next(),
                 wiring.nanoClock(),
                 bitsPerSecond,
-                wiring.settings().upBurst().toNanos());
+                LinkSettings.UP_BURST.toNanos());
     }
 
     /** Changes the limits on the total send and receive rates of all bulk links; 0 for no limit. */
@@ -169,7 +169,7 @@ public final class LinkService implements AutoCloseable {
                 loop,
                 runtime.nanoClock,
                 bitsPerSecond,
-                runtime.settings.upBurst().toNanos());
+                LinkSettings.UP_BURST.toNanos());
     }
 
     private Channel bind() {

@@ -22,13 +22,11 @@ import java.util.Optional;
  * @param countedPeers the maximum number of peers with their own byte counters; connected peers always keep their
  *     counters, even if that exceeds the maximum
  * @param controlFrameLimit the maximum payload of a control frame, in bytes
- * @param chunkFrameLimit the maximum payload of a chunk frame, in bytes
  * @param streamFrameLimit the maximum payload of a frame that carries a live stream, in bytes
  * @param unsentLimit the unsent bytes above which a link is not writable
  * @param unsentHardLimit a link is closed if its unsent bytes exceed this limit plus one data frame
  * @param ahead the size of a bulk link's send queue, expressed as the time that the link takes to deliver its contents
  * @param upLimitBitsPerSecond the limit on the combined send rate of the node's bulk links; 0 for no limit
- * @param upBurst the size of the token bucket of each send or receive limit, as a time at the limit's rate
  * @param downLimitBitsPerSecond the limit on the combined receive rate of the node's bulk links; 0 for no limit
  * @param emulationBufferBytes if network latency is emulated, the delayed bytes per link above which reading pauses
  * @param liveness the ping intervals and failure timeouts
@@ -46,13 +44,11 @@ public record LinkSettings(
         int maxPendingHandshakes,
         int countedPeers,
         int controlFrameLimit,
-        int chunkFrameLimit,
         int streamFrameLimit,
         int unsentLimit,
         int unsentHardLimit,
         Duration ahead,
         long upLimitBitsPerSecond,
-        Duration upBurst,
         long downLimitBitsPerSecond,
         long emulationBufferBytes,
         LivenessSettings liveness,
@@ -72,8 +68,8 @@ public record LinkSettings(
     /** The counters of each peer take about 200 bytes of memory. */
     private static final int COUNTED_PEERS = 4096;
 
-    /** The largest chunk, 4 MiB, and its header. */
-    private static final int CHUNK_FRAME_LIMIT = 4100 * KIB;
+    /** The maximum payload of a chunk frame, in bytes. The largest chunk, 4 MiB, and its header. */
+    public static final int CHUNK_FRAME_LIMIT = 4100 * KIB;
 
     /** A frame of 1 MiB and its header. */
     private static final int STREAM_FRAME_LIMIT = 1028 * KIB;
@@ -81,8 +77,8 @@ public record LinkSettings(
     /** This many unsent bytes, far above {@code unsentLimit}, mean that the peer is not reading. */
     private static final int UNSENT_HARD_LIMIT = MIB;
 
-    /** A compromise: a longer burst makes up for late timers, and a shorter one smooths the traffic. */
-    private static final Duration UP_BURST = Duration.ofMillis(50);
+    /** The size of the token bucket of each send or receive limit, as a time at the limit's rate. A compromise: a longer burst makes up for late timers, and a shorter one smooths the traffic. */
+    static final Duration UP_BURST = Duration.ofMillis(50);
 
     /** The socket implementation. */
     public enum Transport {
@@ -113,7 +109,6 @@ public record LinkSettings(
                 edge ? EDGE_PENDING_HANDSHAKES_MAX : PendingConnections.LIMIT,
                 COUNTED_PEERS,
                 (int) section.bytesBetween(4096, 4 * MIB, "control-frame-limit", 64 * KIB),
-                CHUNK_FRAME_LIMIT,
                 STREAM_FRAME_LIMIT,
                 // Small, so that control frames never queue behind much data.
                 (int) section.bytesBetween(4096, UNSENT_HARD_LIMIT - 1, "unsent-limit", 128 * KIB),
@@ -123,7 +118,6 @@ public record LinkSettings(
                 // from another node.
                 section.duration("ahead", Duration.ofMillis(150)),
                 section.bitRate(0, BitRate.MAX_BITS_PER_SECOND, "up-limit"),
-                UP_BURST,
                 section.bitRate(0, BitRate.MAX_BITS_PER_SECOND, "down-limit"),
                 EMULATION_BUFFER_BYTES,
                 LivenessSettings.from(section.section("liveness")),
@@ -138,7 +132,7 @@ public record LinkSettings(
     /** The maximum payload in bytes of a chunk frame on a bulk link, or of a stream frame on any other link. */
     @Override
     public int dataFrameLimit(boolean bulk) {
-        return bulk ? chunkFrameLimit : streamFrameLimit;
+        return bulk ? CHUNK_FRAME_LIMIT : streamFrameLimit;
     }
 
     private static Optional<String> congestionControl(Section section) {

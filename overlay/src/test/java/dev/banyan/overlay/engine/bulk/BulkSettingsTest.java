@@ -14,28 +14,17 @@ class BulkSettingsTest {
     void defaultsAreValid() {
         BulkSettings settings = BulkSettings.from(Section.at(ConfigFactory.load(), "banyan.bulk"));
         assertThat(settings)
-                .isEqualTo(new BulkSettings(
-                        32 << 20,
-                        Duration.ofMillis(250),
-                        64 << 20,
-                        0,
-                        0,
-                        Duration.ofHours(24),
-                        64 << 10,
-                        1 << 20,
-                        Duration.ofMillis(100),
-                        false,
-                        PatchMode.AUTO));
+                .isEqualTo(new BulkSettings(32 << 20, 0, 0, Duration.ofHours(24), false, PatchMode.AUTO));
     }
 
     @Test
     void theEventLoopVerifiesLargerChunksOnlyOfSmallFiles() {
         BulkSettings settings = BulkSettings.from(Section.at(ConfigFactory.load(), "banyan.bulk"));
 
-        assertThat(settings.verifiesOnEventLoop(1L << 30, 64 << 10)).isTrue();
-        assertThat(settings.verifiesOnEventLoop(64 << 20, 256 << 10)).isTrue();
-        assertThat(settings.verifiesOnEventLoop(64 << 20, 512 << 10)).isFalse();
-        assertThat(settings.verifiesOnEventLoop(80 << 20, 256 << 10)).isFalse();
+        assertThat(BulkSettings.verifiesOnEventLoop(1L << 30, 64 << 10)).isTrue();
+        assertThat(BulkSettings.verifiesOnEventLoop(64 << 20, 256 << 10)).isTrue();
+        assertThat(BulkSettings.verifiesOnEventLoop(64 << 20, 512 << 10)).isFalse();
+        assertThat(BulkSettings.verifiesOnEventLoop(80 << 20, 256 << 10)).isFalse();
     }
 
     @Test

@@ -212,7 +212,7 @@ class TransferActorTest extends TransferNodes {
 
         assertSameContent(child.file(), original);
         assertThat(child.snapshot().stats().rejectedChunks())
-                .as("at most badChunkLimit")
+                .as("at most BAD_CHUNK_LIMIT")
                 .isBetween(1L, 3L);
         assertThat(child.snapshot().stats().receivedBytes())
                 .as("only the wrong chunk comes again")

@@ -12,7 +12,7 @@ class LinkSettingsTest {
         LinkSettings settings = TestLinks.settings("");
         assertThat(settings.handshakeTimeout()).isEqualTo(Duration.ofSeconds(5));
         assertThat(settings.unsentLimit()).isEqualTo(128 << 10);
-        assertThat(settings.chunkFrameLimit()).isGreaterThan(4 << 20);
+        assertThat(LinkSettings.CHUNK_FRAME_LIMIT).isGreaterThan(4 << 20);
         assertThat(settings.liveness().deadAfterNanos()).isEqualTo(3_000_000_000L);
         assertThat(settings.transport()).isEqualTo(LinkSettings.Transport.AUTO);
     }

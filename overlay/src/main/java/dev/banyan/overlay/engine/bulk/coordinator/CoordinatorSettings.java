@@ -1,5 +1,6 @@
 package dev.banyan.overlay.engine.bulk.coordinator;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
@@ -20,8 +21,6 @@ import java.time.Duration;
  * @param resultInterval how long results are batched before they are forwarded; positive
  * @param progressInterval how often a node reports its progress; positive
  * @param resultsPerMessage maximum number of results in one message; also bounds its seats, routes or members
- * @param redialMin delay before the first redial of a bulk link; doubled for each further redial
- * @param redialMax maximum delay before a redial
  * @param planInterval minimum time between two plans of one transfer; positive
  * @param inlineMax maximum size in bytes of a file that is sent inside its announcement; 0..32768, 0 for never
  * @param inlineBytesPerSecond maximum bytes of inline files per second on each tree link; 0..8388608
@@ -39,15 +38,13 @@ public record CoordinatorSettings(
         Duration resultInterval,
         Duration progressInterval,
         int resultsPerMessage,
-        Duration redialMin,
-        Duration redialMax,
         Duration planInterval,
         int inlineMax,
         long inlineBytesPerSecond,
         Duration leaveTimeout) {
     private static final int RESULTS_PER_MESSAGE = 200;
-    private static final Duration REDIAL_MIN = Duration.ofMillis(20);
-    private static final Duration REDIAL_MAX = Duration.ofSeconds(2);
+    /** The delays before the redials of a bulk link. */
+    static final Backoff REDIAL = Backoff.of(Duration.ofMillis(20), Duration.ofSeconds(2));
 
     /** Reads {@code banyan.bulk}; errors name the full key. */
     public static CoordinatorSettings from(Section bulk) {
@@ -73,8 +70,6 @@ public record CoordinatorSettings(
                 bulk.positiveDuration("result-interval", Duration.ofMillis(200)),
                 progressInterval,
                 RESULTS_PER_MESSAGE,
-                REDIAL_MIN,
-                REDIAL_MAX,
                 bulk.positiveDuration("plan-interval", Duration.ofSeconds(1)),
                 (int) bulk.bytesBetween(0, 32 * 1024, "inline-limit", 16 * 1024),
                 // The default is a quarter of the number of unsent bytes above which a link is closed.

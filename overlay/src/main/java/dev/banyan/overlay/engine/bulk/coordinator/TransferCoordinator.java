@@ -155,7 +155,7 @@ public final class TransferCoordinator {
         return update(nowNanos, id, transfer -> {
             transfer.redial(peer)
                     .ifPresent(redial -> redial.onClosedOrDialFailed(
-                            nowNanos, Backoff.of(settings.redialMin(), settings.redialMax())));
+                            nowNanos, CoordinatorSettings.REDIAL));
             if (reason != BulkLinkCloseReason.UNREACHABLE) {
                 transfer.openLinks.computeIfPresent(peer, (_, count) -> count > 1 ? count - 1 : null);
                 if (!transfer.openLinks.containsKey(peer)) {

@@ -217,7 +217,7 @@ final class TransferRecord {
             linkTimeout.restart();
             onOutcomeChanged.run();
         });
-        this.reannounceDelayNanos = settings.redialMax().toNanos();
+        this.reannounceDelayNanos = CoordinatorSettings.REDIAL.maxNanos();
         this.planSource = header.source();
         this.schedule = newSchedule(header, settings);
         this.lastAnnouncedSourceBelow = isSource;
@@ -340,7 +340,7 @@ final class TransferRecord {
     void retryAnnouncements(long nowNanos) {
         if (announcingNeighbours.size() == neighbourhood.peers().size()) {
             reannounceNanos = TreeProtocol.NEVER;
-            reannounceDelayNanos = settings.redialMax().toNanos();
+            reannounceDelayNanos = CoordinatorSettings.REDIAL.maxNanos();
         } else if (reannounceNanos == TreeProtocol.NEVER) {
             reannounceNanos = nowNanos + reannounceDelayNanos;
         } else if (nowNanos >= reannounceNanos) {

@@ -145,7 +145,7 @@ final class CatchUp {
         }
         return state.links.values().stream()
                 .filter(this::mayReplaceSource)
-                .filter(link -> link.offeredCount(missing) > state.settings.requestWindow())
+                .filter(link -> link.offeredCount(missing) > TransferSettings.REQUEST_WINDOW)
                 .findFirst()
                 .orElse(chosen);
     }

@@ -17,7 +17,7 @@ final class EvenStripes {
      */
     private static final long STALL_NANOS = 250_000_000L;
     /**
-     * A stripe may lead the slowest by this many link queues ({@code unsentChunksLimit} chunks each), which is enough
+     * A stripe may lead the slowest by this many link queues ({@code UNSENT_CHUNKS_LIMIT} chunks each), which is enough
      * that no connection runs out of data.
      */
     private static final int AHEAD_QUEUES = 2;
@@ -57,7 +57,7 @@ final class EvenStripes {
 
     /**
      * Whether the next chunk to push on the link is far behind the highest chunk that the source has sent within its
-     * site. The threshold is {@code AHEAD_QUEUES * unsentChunksLimit - 2} chunks of one stripe. Always false for a peer
+     * site. The threshold is {@code AHEAD_QUEUES * UNSENT_CHUNKS_LIMIT - 2} chunks of one stripe. Always false for a peer
      * that takes all stripes.
      */
     static boolean trailsOtherStripes(TransferState state, BulkPeer link) {
@@ -80,7 +80,7 @@ final class EvenStripes {
     /** Converts a number of link queues within one stripe to a difference between chunk indexes. */
     private static int indexSpan(TransferState state, int queues, BulkPeer link) {
         return queues
-                * state.settings.unsentChunksLimit()
+                * TransferSettings.UNSENT_CHUNKS_LIMIT
                 * link.downstream.stripes().count();
     }
 

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /** Accepts or drops incoming chunks and digest pages. A protocol violation also closes the link. */
 final class Intake {
-    /** This node abandons its copy when one chunk's failure count reaches this multiple of {@code badChunkLimit}. */
+    /** This node abandons its copy when one chunk's failure count reaches this multiple of {@code BAD_CHUNK_LIMIT}. */
     private static final int CHUNK_FAILURES_FACTOR = 10;
 
     private final TransferState state;
@@ -106,7 +106,7 @@ final class Intake {
 
     /**
      * Handles a chunk with a wrong digest. The chunk is requested again, from another peer if possible. A link on which
-     * {@code badChunkLimit} such chunks have arrived is closed.
+     * {@code BAD_CHUNK_LIMIT} such chunks have arrived is closed.
      *
      * @return the reason to abandon the copy if the chunk has failed so often that the expected digest itself may be
      *     wrong; otherwise empty
@@ -117,7 +117,7 @@ final class Intake {
         state.chunksToRetry.put(index, from);
         BulkPeer link = state.links.get(from);
         int failureCount = failureCounts.merge(index, 1, Integer::sum);
-        if (failureCount >= CHUNK_FAILURES_FACTOR * state.settings.badChunkLimit()) {
+        if (failureCount >= CHUNK_FAILURES_FACTOR * TransferSettings.BAD_CHUNK_LIMIT) {
             failureCounts.remove(index);
             return Optional.of("chunk " + index + " failed verification " + failureCount + " times"
                     + (link == null ? "" : ", most recently from " + link.peer) + "; send the file again");
@@ -136,7 +136,7 @@ final class Intake {
     private void recordBadChunk(BulkPeer link, int index) {
         link.corruptChunks.set(index);
         link.badChunkCount++;
-        if (link.badChunkCount >= state.settings.badChunkLimit()) {
+        if (link.badChunkCount >= TransferSettings.BAD_CHUNK_LIMIT) {
             state.closeLink(
                     link,
                     TransferEffect.CloseCause.BAD_CHUNKS,

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Reports verified chunks to neighbours, and progress to the caller of {@link TransferCore}. Both kinds of report are
- * collected, and sent at most once per {@code haveInterval}, unless another class calls {@link #flush} or {@link
+ * collected, and sent at most once per {@code HAVE_INTERVAL}, unless another class calls {@link #flush} or {@link
  * #flushToUpstreams}.
  *
  * <p>Unless its link lags, a peer gets no reports for the stripes that this node pushes to it, because it gets the
@@ -66,7 +66,7 @@ final class ProgressNotifier {
 
     long nextWakeNanos() {
         return hasAnythingToReport()
-                ? lastFlushNanos + state.settings.haveInterval().toNanos()
+                ? lastFlushNanos + TransferSettings.HAVE_INTERVAL.toNanos()
                 : TreeProtocol.NEVER;
     }
 

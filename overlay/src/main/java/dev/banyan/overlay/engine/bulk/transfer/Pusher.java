@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
  * Pushes chunks to downstream peers, and sends requested chunks to any peer. Three limits apply: the peer's credit,
- * {@link TransferSettings#unsentChunksLimit}, and the cross-site {@link SiteAllowance}. Links are served independently,
+ * {@link TransferSettings#UNSENT_CHUNKS_LIMIT}, and the cross-site {@link SiteAllowance}. Links are served independently,
  * so a slow peer blocks no other. The exception is at the source, where {@link EvenStripes} keeps one stripe from
  * running far ahead of the others.
  */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>One of the last few chunks of the file is late; see {@link EndGame}.
  * </ul>
  *
- * <p>{@link TransferSettings#requestWindow} limits the number of outstanding requests. Each request has a timeout,
+ * <p>{@link TransferSettings#REQUEST_WINDOW} limits the number of outstanding requests. Each request has a timeout,
  * which keeps doubling while no request is served in time, up to 16 times its initial value.
  */
 final class Repairs {
@@ -189,7 +189,7 @@ final class Repairs {
     }
 
     private boolean tryRequest(int index, BulkPeer link, NavigableMap<Integer, List<Integer>> indexesByLink) {
-        if (state.chunks.requests().size() >= state.settings.requestWindow()) {
+        if (state.chunks.requests().size() >= TransferSettings.REQUEST_WINDOW) {
             return false;
         }
         long bytes = state.header.chunkLength(index);

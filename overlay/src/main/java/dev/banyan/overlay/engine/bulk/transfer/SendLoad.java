@@ -96,7 +96,7 @@ final class SendLoad {
      */
     boolean hasRoom(BulkPeer link) {
         int unsent = link.downstream.unsentCount();
-        return unsent < state.settings.unsentChunksLimit()
+        return unsent < TransferSettings.UNSENT_CHUNKS_LIMIT
                 && (!link.canExchangePulls || unsent <= link.load.recentChunksPerPeriod() / 2);
     }
 

@@ -78,7 +78,7 @@ public sealed interface TransferEffect {
 
     /**
      * Reports this node's progress or result to the shell's listener. Progress is reported at most once per {@code
-     * haveInterval}, and a final state at once.
+     * HAVE_INTERVAL}, and a final state at once.
      */
     record Progressed(MemberState state) implements TransferEffect {}
 
@@ -116,7 +116,7 @@ public sealed interface TransferEffect {
     /** The reason for which the core closes a link. */
     enum CloseCause {
         PROTOCOL_ERROR,
-        /** The number of corrupt chunks from the peer has reached {@code badChunkLimit}. */
+        /** The number of corrupt chunks from the peer has reached {@code BAD_CHUNK_LIMIT}. */
         BAD_CHUNKS,
         /** This node has as many links of the transfer as {@code link-limit} allows. */
         TOO_MANY_LINKS,

@@ -11,11 +11,7 @@ import java.time.Duration;
  * @param largeWindowBytesMax if the chunk size exceeds 1 MiB, the window grows in proportion to it, up to this limit
  * @param upstreamIdle the minimum time for which a stripe's upstream may send nothing before a neighbour with more
  *     chunks replaces it; positive
- * @param requestWindow maximum number of outstanding requests of {@link Repairs}, over all links; pulls do not count
  * @param requestTimeout the minimum time after which an unanswered request is retried; it grows on slow links
- * @param unsentChunksLimit maximum number of chunks handed to one link and not yet sent
- * @param haveInterval the time for which reports of verified chunks and of progress are batched
- * @param badChunkLimit the number of corrupt chunks at which a link is closed
  * @param pagesAhead how far the source computes digests ahead of the chunks that it sends, in pages of the maximum size
  *     ({@link TransferHeader#CHUNKS_PER_PAGE_MAX} digests); 1..64
  * @param linkLimit maximum number of links of one transfer for each class of peers (see {@link LinkLimits}); 8..4096
@@ -33,11 +29,7 @@ public record TransferSettings(
         long windowBytes,
         long largeWindowBytesMax,
         Duration upstreamIdle,
-        int requestWindow,
         Duration requestTimeout,
-        int unsentChunksLimit,
-        Duration haveInterval,
-        int badChunkLimit,
         int pagesAhead,
         int linkLimit,
         int endGameChunks,
@@ -54,11 +46,15 @@ public record TransferSettings(
     /** A window grows to at most the JVM's direct memory divided by this number. */
     private static final int MEMORY_DIVISOR = 32;
 
-    private static final int REQUEST_WINDOW = 16;
+    /** Maximum number of outstanding requests of {@link Repairs}, over all links; pulls do not count. */
+    static final int REQUEST_WINDOW = 16;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
-    private static final int UNSENT_CHUNKS_LIMIT = 4;
-    private static final Duration HAVE_INTERVAL = Duration.ofMillis(100);
-    private static final int BAD_CHUNK_LIMIT = 3;
+    /** Maximum number of chunks handed to one link and not yet sent. */
+    static final int UNSENT_CHUNKS_LIMIT = 4;
+    /** The time for which reports of verified chunks and of progress are batched. */
+    static final Duration HAVE_INTERVAL = Duration.ofMillis(100);
+    /** The number of corrupt chunks at which a link is closed. */
+    static final int BAD_CHUNK_LIMIT = 3;
 
     /** Reads {@code banyan.bulk}; errors name the full key. */
     public static TransferSettings from(Section bulk) {
@@ -77,11 +73,7 @@ public record TransferSettings(
                 // A shorter timeout replaces a failed upstream sooner. The timeout should exceed the round trip, to
                 // avoid needless changes of upstream.
                 bulk.positiveDuration("upstream-idle", Duration.ofMillis(500)),
-                REQUEST_WINDOW,
                 REQUEST_TIMEOUT,
-                UNSENT_CHUNKS_LIMIT,
-                HAVE_INTERVAL,
-                BAD_CHUNK_LIMIT,
                 // With a higher value, a recipient with a partial copy receives the digests earlier. It can then verify
                 // more of its stored chunks before they are sent, so fewer are sent needlessly.
                 bulk.intBetween(1, 64, "pages-ahead", 4),

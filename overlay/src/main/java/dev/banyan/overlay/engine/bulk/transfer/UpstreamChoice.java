@@ -606,7 +606,7 @@ final class UpstreamChoice {
 
     /**
      * Returns a replacement for an upstream that is idle or {@linkplain #waitsForThisNode waits for this node}, or
-     * null. If the upstream is idle and offers no chunks, the replacement must offer more than {@code requestWindow}
+     * null. If the upstream is idle and offers no chunks, the replacement must offer more than {@code REQUEST_WINDOW}
      * chunks, because {@link Repairs} requests smaller numbers individually. If the upstream offers chunks without
      * sending them, or waits for this node, one offered chunk is enough. A pure relay is chosen only if no eligible
      * neighbour offers any. An upstream that is neither idle nor waiting is replaced only by {@link
@@ -619,7 +619,7 @@ final class UpstreamChoice {
         }
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         boolean withholdsChunks = current.offeredCount(missing) > 0;
-        int offersThreshold = withholdsChunks || isCycle ? 0 : state.settings.requestWindow();
+        int offersThreshold = withholdsChunks || isCycle ? 0 : TransferSettings.REQUEST_WINDOW;
         boolean canRequestInstead = false;
         BulkPeer relay = null;
         for (BulkPeer link : linksByPreference()) {

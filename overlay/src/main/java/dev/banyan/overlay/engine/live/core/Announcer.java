@@ -117,7 +117,7 @@ record Announcer(LiveState state) {
      *   <li>If this node is sending the stream to the neighbour, the neighbour gets no update.
      *   <li>If the neighbour has all the bytes of the last position sent to it, and is not this node's upstream, the
      *       neighbour is updated immediately, because it may be waiting for more bytes.
-     *   <li>Otherwise, the update waits for {@code LiveSettings.positionInterval}.
+     *   <li>Otherwise, the update waits for {@code LiveSettings.POSITION_INTERVAL}.
      * </ol>
      *
      * <p>Also announces the stream again to neighbours that have refused it, if that retry is due.
@@ -202,7 +202,7 @@ record Announcer(LiveState state) {
                 link.urgentPositions.addAll(link.batchedPositions);
                 link.batchedPositions.clear();
                 link.positionsDueNanos =
-                        state.nowNanos + state.settings.positionInterval().toNanos();
+                        state.nowNanos + LiveSettings.POSITION_INTERVAL.toNanos();
             }
             sendAwaited(link);
             while (!link.urgentPositions.isEmpty()) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Holds ended streams, so that members that missed them can fetch them. A stream is offered to neighbours for {@code
  * banyan.live.retain}, and keeps its log during that time unless active streams need the memory. Afterwards only a tombstone
  * remains: the state of the stream without its log. Tombstones are dropped, oldest first, when their age exceeds
- * {@code LiveSettings.tombstoneKeep} or the archive has more than {@code banyan.live.tombstone-limit} entries.
+ * {@code LiveSettings.TOMBSTONE_KEEP} or the archive has more than {@code banyan.live.tombstone-limit} entries.
  *
  * <p>A log is pinned, which protects it from eviction, while it is transferred to or from a neighbour, or read by a
  * local subscription that is not demoted.
@@ -239,7 +239,7 @@ final class Archive {
         for (StreamState stream : streams.values()) {
             if (!full
                     && state.elapsedNanos() - stream.archivedNanos
-                            < state.settings.tombstoneKeep().toNanos()) {
+                            < LiveSettings.TOMBSTONE_KEEP.toNanos()) {
                 return null;
             }
             if (!stream.pinned) {

@@ -90,7 +90,7 @@ public final class LiveCore {
         neighbours.opened(link, peer, role);
         if (role == LinkRole.PARENT && archivedOwnStreamAsRoot) {
             archivedOwnStreamAsRoot = false;
-            earliestLeaveNanos = nowNanos + state.settings.endSettle().toNanos();
+            earliestLeaveNanos = nowNanos + LiveSettings.END_SETTLE.toNanos();
         }
         return finishInput();
     }

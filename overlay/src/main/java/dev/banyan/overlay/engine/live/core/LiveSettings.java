@@ -22,26 +22,17 @@ import java.util.OptionalInt;
  * @param rosterLimit the maximum number of members that a node tracks in its subtree; positive
  * @param departedLimit the maximum number of departed members that are remembered; 1..10000
  * @param tombstoneLimit the maximum number of ended streams that are remembered; 1..1000000
- * @param tombstoneKeep how long an ended stream is remembered
  * @param retain how long an archived stream is offered; positive
  * @param slowGrace how long a slow reader may stall a stream; positive. For a child, the time is multiplied by one plus
  *     the height of its subtree
  * @param slowProgressBytes a reader that is behind and reads fewer bytes than this within {@code slowGrace} counts as
  *     slow; 1..1 GiB
  * @param orphanGrace how long the root waits for a member that has no path to the root; positive
- * @param endSettle how long the root waits for further reports before it ends the stream of a publisher that is gone.
- *     The time starts when the root stops waiting for disconnected members. It is also how long a former root delays
- *     leaving, so that its archived streams can be fetched
  * @param reportInterval the minimum time between two reports; positive
  * @param reportIntervalFlow the minimum time between two reports under steady traffic; at least {@code reportInterval}
  * @param reportBytesPerSecond the maximum rate of reports on a link; positive
  * @param reportIntervalMax the maximum delay of a report due to {@code reportBytesPerSecond}; at least
  *     {@code reportInterval}
- * @param positionInterval how long a node batches its {@link LiveFrame.Positions} updates
- * @param upstreamIdle how long an upstream may be idle before a neighbour with more data replaces it; also the interval
- *     at which memory is redistributed while it is short
- * @param dataFrameBytes the maximum stream bytes in one frame
- * @param quantumBytes the bytes of one stream that a link or subscription takes before it serves the next stream
  * @param unsentLimitBytes the number of unsent bytes at which a link is given no more data; positive
  */
 public record LiveSettings(
@@ -58,35 +49,34 @@ public record LiveSettings(
         int rosterLimit,
         int departedLimit,
         int tombstoneLimit,
-        Duration tombstoneKeep,
         Duration retain,
         Duration slowGrace,
         long slowProgressBytes,
         Duration orphanGrace,
-        Duration endSettle,
         Duration reportInterval,
         // A shorter reportIntervalFlow speeds up acknowledgements; a longer one spends less CPU on small frames.
         Duration reportIntervalFlow,
         long reportBytesPerSecond,
         Duration reportIntervalMax,
-        Duration positionInterval,
-        Duration upstreamIdle,
-        int dataFrameBytes,
-        int quantumBytes,
         int unsentLimitBytes) {
     private static final long KIB = 1L << 10;
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;
 
     private static final int SLOTS_PER_OPEN_STREAM = 4;
-    private static final Duration TOMBSTONE_KEEP = Duration.ofHours(24);
-    private static final Duration END_SETTLE = Duration.ofSeconds(1);
-    private static final Duration POSITION_INTERVAL = Duration.ofMillis(100);
-    private static final Duration UPSTREAM_IDLE = Duration.ofMillis(200);
-    private static final int QUANTUM_BYTES = 16 << 10;
+    /** How long an ended stream is remembered. */
+    static final Duration TOMBSTONE_KEEP = Duration.ofHours(24);
+    /** How long the root waits for further reports before it ends the stream of a publisher that is gone. The time starts when the root stops waiting for disconnected members. It is also how long a former root delays leaving, so that its archived streams can be fetched. */
+    static final Duration END_SETTLE = Duration.ofSeconds(1);
+    /** How long a node batches its {@link LiveFrame.Positions} updates. */
+    static final Duration POSITION_INTERVAL = Duration.ofMillis(100);
+    /** How long an upstream may be idle before a neighbour with more data replaces it; also the interval at which memory is redistributed while it is short. */
+    static final Duration UPSTREAM_IDLE = Duration.ofMillis(200);
+    /** The bytes of one stream that a link or subscription takes before it serves the next stream. */
+    static final int QUANTUM_BYTES = 16 << 10;
 
-    /** Equals the default of banyan.link.unsent-limit, so that a single frame can fill a link's send queue. */
-    private static final int DATA_FRAME_BYTES = 128 << 10;
+    /** The maximum stream bytes in one frame. Equals the default of banyan.link.unsent-limit, so that a single frame can fill a link's send queue. */
+    static final int DATA_FRAME_BYTES = 128 << 10;
 
     /** The rate limit delays a report by at most this time at each hop on its path to the root. */
     private static final Duration REPORT_INTERVAL_MAX = Duration.ofMillis(200);
@@ -120,20 +110,14 @@ public record LiveSettings(
                 live.intBetween(1, Integer.MAX_VALUE, "roster-limit", 100_000),
                 live.intBetween(1, 10_000, "departed-limit", 256),
                 live.intBetween(1, 1_000_000, "tombstone-limit", 10_000),
-                TOMBSTONE_KEEP,
                 live.positiveDuration("retain", Duration.ofMinutes(3)),
                 live.positiveDuration("slow-grace"),
                 live.bytesBetween(1, GIB, "slow-progress", 64 * KIB),
                 live.positiveDuration("orphan-grace", orphanGrace),
-                END_SETTLE,
                 reportInterval,
                 reportIntervalFlow,
                 live.bytesBetween(KIB, GIB, "report-bytes-per-second", 64 * KIB),
                 reportInterval.compareTo(REPORT_INTERVAL_MAX) > 0 ? reportInterval : REPORT_INTERVAL_MAX,
-                POSITION_INTERVAL,
-                UPSTREAM_IDLE,
-                DATA_FRAME_BYTES,
-                QUANTUM_BYTES,
                 unsentLimitBytes);
     }
 

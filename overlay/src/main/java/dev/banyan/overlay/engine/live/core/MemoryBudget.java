@@ -50,7 +50,7 @@ final class MemoryBudget {
     }
 
     private long dueNanos() {
-        return redistributedNanos + settings.upstreamIdle().toNanos();
+        return redistributedNanos + LiveSettings.UPSTREAM_IDLE.toNanos();
     }
 
     /** Returns the maximum memory of one stream: the minimum window plus an equal share of the rest. */

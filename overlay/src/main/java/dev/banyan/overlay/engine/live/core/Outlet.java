@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A reader of streams: a link to a neighbour, or a local subscription. It has one {@link Cursor} per stream, and serves
- * the cursors in rotation, at most {@link LiveSettings#quantumBytes} at a time. This is deficit round robin in which
+ * the cursors in rotation, at most {@link LiveSettings#QUANTUM_BYTES} at a time. This is deficit round robin in which
  * the deficit is always zero, because a stream can be split at any byte. If only one stream has bytes available, it may
  * pass a whole data frame at once.
  */
@@ -38,12 +38,12 @@ abstract class Outlet {
     /** Sends or delivers as many bytes as there is room for. Must be called again when there is more room. */
     final void transferQueued(LiveState state) {
         scheduled = false;
-        LiveSettings settings = state.settings;
+        
         while (roomBytes() > 0 && admitAndCheckQueued()) {
             Cursor next = queue.remove();
             next.queued = false;
-            long batchBytesMax = queue.isEmpty() ? settings.dataFrameBytes() : settings.quantumBytes();
-            long room = mayExceedRoom() ? Math.max(roomBytes(), settings.quantumBytes()) : roomBytes();
+            long batchBytesMax = queue.isEmpty() ? LiveSettings.DATA_FRAME_BYTES : LiveSettings.QUANTUM_BYTES;
+            long room = mayExceedRoom() ? Math.max(roomBytes(), LiveSettings.QUANTUM_BYTES) : roomBytes();
             int bytes = (int) Math.min(next.availableBytes(), Math.min(batchBytesMax, room));
             bytes = bytes > 0 ? allowedBytes(next, bytes) : 0;
             if (bytes > 0) {

@@ -118,7 +118,7 @@ final class StreamEndings {
      *
      * @param lastFrozenNanos the last time at which this node was waiting for members to attach, either because they
      *     were disconnected or because it had recently become the root. No stream is ended until {@code
-     *     LiveSettings.endSettle} after that time
+     *     LiveSettings.END_SETTLE} after that time
      */
     void endIfLost(StreamState stream, long lastFrozenNanos) {
         boolean present = stream.isPublishedBelow();
@@ -179,7 +179,7 @@ final class StreamEndings {
 
     private long lostDeadlineNanos(long sinceNanos, long lastFrozenNanos) {
         long grace = state.settings.orphanGrace().toNanos();
-        long settle = state.settings.endSettle().toNanos();
+        long settle = LiveSettings.END_SETTLE.toNanos();
         return Math.max(sinceNanos + grace, lastFrozenNanos + settle);
     }
 

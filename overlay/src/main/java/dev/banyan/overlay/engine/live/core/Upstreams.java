@@ -81,7 +81,7 @@ record Upstreams(LiveState state, Retention retention, Subscribers subscribers) 
         for (Channel other : stream.channels) {
             if (other != current && other.peerLogEnd > stream.logEnd && canBeUpstream(other)) {
                 return current.upstreamActiveNanos
-                        + state.settings.upstreamIdle().toNanos();
+                        + LiveSettings.UPSTREAM_IDLE.toNanos();
             }
         }
         return Long.MAX_VALUE;
@@ -94,7 +94,7 @@ record Upstreams(LiveState state, Retention retention, Subscribers subscribers) 
         }
         return !upstream.deliveredAsUpstream
                 || state.nowNanos - upstream.upstreamActiveNanos
-                        >= state.settings.upstreamIdle().toNanos();
+                        >= LiveSettings.UPSTREAM_IDLE.toNanos();
     }
 
     private boolean canBeUpstream(Channel channel) {

@@ -123,10 +123,10 @@ final class ClusterSearch {
         waitStartNanos = nowNanos;
         deferUntilNanos = nowNanos;
         warnedNanos = nowNanos;
-        warningIntervalNanos = settings.warningInterval().toNanos();
+        warningIntervalNanos = MembershipSettings.WARNING_INTERVAL.toNanos();
         diagnosedNanos = nowNanos
                 + FIRST_DIAGNOSIS_DELAY.toNanos()
-                - settings.warningInterval().toNanos();
+                - MembershipSettings.WARNING_INTERVAL.toNanos();
         probes.reset(nowNanos);
         refreshCandidates(nowNanos);
         if (candidates.isEmpty() && !joinAddresses.awaitsDiscovery()) {
@@ -288,7 +288,7 @@ final class ClusterSearch {
             probes.probe(nowNanos, candidates);
         }
         // A member that responds is compatible and will admit this node, so no diagnosis is needed in that case.
-        if (nowNanos - diagnosedNanos >= settings.warningInterval().toNanos() && !hasRecentMemberResponse(nowNanos)) {
+        if (nowNanos - diagnosedNanos >= MembershipSettings.WARNING_INTERVAL.toNanos() && !hasRecentMemberResponse(nowNanos)) {
             diagnosedNanos = nowNanos;
             effects.add(new MembershipEffect.Diagnose(
                     candidates.stream().limit(DIAGNOSES_MAX).toList()));

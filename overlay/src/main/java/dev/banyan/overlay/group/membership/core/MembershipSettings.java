@@ -11,7 +11,6 @@ import java.time.Duration;
  *     nodes derive their delays from this
  * @param probeInterval how often a member sends discovery probes to find other partitions ({@code hail-every})
  * @param nameConflictAfter how long a node waits before it stops itself, if an older, reachable member has its name
- * @param warningInterval the first interval between the warnings of a node that cannot join
  * @param rememberedMembers the maximum number of members whose addresses are kept for rejoining
  */
 public record MembershipSettings(
@@ -19,9 +18,9 @@ public record MembershipSettings(
         Duration foundAfter,
         Duration probeInterval,
         Duration nameConflictAfter,
-        Duration warningInterval,
         int rememberedMembers) {
-    private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
+    /** The first interval between the warnings of a node that cannot join. */
+    static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
     /** Each remembered member takes about 200 bytes. */
     private static final int REMEMBERED_MEMBERS = 2000;
@@ -34,7 +33,6 @@ public record MembershipSettings(
                 // Longer than the failure detector needs to mark a dead node as unreachable, so that a restarted node
                 // does not conflict with its previous process.
                 section.positiveDuration("name-conflict-after", Duration.ofSeconds(10)),
-                WARNING_INTERVAL,
                 REMEMBERED_MEMBERS);
     }
 }

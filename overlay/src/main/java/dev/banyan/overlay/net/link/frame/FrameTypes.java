@@ -33,7 +33,7 @@ public final class FrameTypes {
     public static final int BULK_CONTROL_FIRST = 32;
     /** Last type of the control frames on bulk links. */
     public static final int BULK_CONTROL_LAST = 47;
-    /** First type of the frames that carry chunks on bulk links; bounded by {@code chunkFrameLimit}. */
+    /** First type of the frames that carry chunks on bulk links; bounded by {@code CHUNK_FRAME_LIMIT}. */
     public static final int BULK_CHUNK_FIRST = 48;
     /** Last type of the frames that carry chunks on bulk links. */
     public static final int BULK_CHUNK_LAST = 55;

@@ -60,8 +60,6 @@ public abstract class OneDirectory {
                 d.resultInterval(),
                 d.progressInterval(),
                 2,
-                d.redialMin(),
-                d.redialMax(),
                 d.planInterval(),
                 d.inlineMax(),
                 1500,

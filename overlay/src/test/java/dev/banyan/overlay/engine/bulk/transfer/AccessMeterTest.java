@@ -10,7 +10,7 @@ class AccessMeterTest {
     private static final int UP = CoreProbe.UP;
     private static final int FIRST = 11;
     private static final int SECOND = 12;
-    private static final int UNSENT = Fixtures.settings().unsentChunksLimit();
+    private static final int UNSENT = TransferSettings.UNSENT_CHUNKS_LIMIT;
     private static final Bitmap NONE = Bitmap.none(300);
 
     private final CoreProbe node = CoreProbe.receiver();

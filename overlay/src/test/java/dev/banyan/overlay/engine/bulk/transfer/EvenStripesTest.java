@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class EvenStripesTest {
     private static final int FIRST = 21;
     private static final int SECOND = 22;
-    private static final int ROWS = 2 * Fixtures.settings().unsentChunksLimit();
+    private static final int ROWS = 2 * TransferSettings.UNSENT_CHUNKS_LIMIT;
     private static final long STILL_MILLIS = 250;
 
     private final CoreProbe source = new CoreProbe(
@@ -45,7 +45,7 @@ class EvenStripesTest {
     /** How many chunks the first was handed. */
     private int firstRow() {
         return (int) (source.core.stats().sentBytes() / Fixtures.CHUNK)
-                - Fixtures.settings().unsentChunksLimit();
+                - TransferSettings.UNSENT_CHUNKS_LIMIT;
     }
 
     @Test
@@ -53,7 +53,7 @@ class EvenStripesTest {
         firstSendsAllItMay();
         // The second has been handed as much as a link holds, of which nothing has left. Its next one is odd, so one
         // row more.
-        assertThat(firstRow()).isEqualTo(Fixtures.settings().unsentChunksLimit() + ROWS + 1);
+        assertThat(firstRow()).isEqualTo(TransferSettings.UNSENT_CHUNKS_LIMIT + ROWS + 1);
         source.sendDone(SECOND, 1);
         assertThat(source.sentChunks(FIRST)).hasSize(1);
     }

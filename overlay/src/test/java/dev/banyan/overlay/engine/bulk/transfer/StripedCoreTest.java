@@ -158,7 +158,7 @@ class StripedCoreTest {
         node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES), false));
         node.frame(DOWN, new BulkFrame.Upstream(new StripeSet(2, 0b10)));
         IntStream.range(0, 6).forEach(index -> node.take(UP, index));
-        node.after(Fixtures.settings().haveInterval().toMillis());
+        node.after(TransferSettings.HAVE_INTERVAL.toMillis());
         assertThat(node.frames(DOWN, BulkFrame.Have.class)).containsExactly(new BulkFrame.Have(0, 5));
     }
 

@@ -20,9 +20,7 @@ final class SimulatedInstances {
     private static final MembershipSettings DEFAULTS = new MembershipSettings(
             Duration.ofSeconds(60),
             Duration.ofSeconds(30),
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(30),
+            Duration.ofSeconds(10), Duration.ofSeconds(10),
             2000);
 
     private static final int DELAY_MILLIS_MAX = 200;

@@ -9,9 +9,7 @@ final class TestMembership {
     static final MembershipSettings SETTINGS = new MembershipSettings(
             Duration.ofSeconds(60),
             Duration.ofSeconds(15),
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(30),
+            Duration.ofSeconds(10), Duration.ofSeconds(10),
             100);
 
     static final Duration SEED_WAIT = Duration.ofSeconds(3);

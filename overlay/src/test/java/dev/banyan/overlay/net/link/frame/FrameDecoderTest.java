@@ -112,7 +112,7 @@ class FrameDecoderTest {
         decoder.decode(
                 allocator,
                 Unpooled.buffer()
-                        .writeInt(SETTINGS.chunkFrameLimit())
+                        .writeInt(LinkSettings.CHUNK_FRAME_LIMIT)
                         .writeByte(FrameTypes.BULK_CHUNK_FIRST)
                         .writeByte(1));
         assertThat(allocator.metric().usedDirectMemory() + allocator.metric().usedHeapMemory())
