@@ -1,6 +1,7 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.base.BoundedMap;
+import dev.banyan.overlay.base.threads.Futures;
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.core.Attribution;
 import dev.banyan.overlay.deploy.core.Generation;
@@ -55,11 +56,7 @@ final class RemoteRequests {
                 .thenCompose(Supplier::get)
                 .whenComplete((started, failure) -> {
                     requestEnded(key, id, failure);
-                    if (failure == null) {
-                        result.complete(started);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
+                    Futures.complete(result, started, failure);
                 });
         return result.copy();
     }

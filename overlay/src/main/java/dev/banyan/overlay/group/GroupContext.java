@@ -1,10 +1,12 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.group.core.GroupCore;
+import dev.banyan.tree.attach.Attachment;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The interface through which a feature, such as transfers or topics, uses one {@link GroupSession}.
@@ -67,4 +69,9 @@ public interface GroupContext {
 
     /** Completes, with a reason for users, when nothing of the session runs any more. Any thread. */
     CompletionStage<String> ended();
+
+    /** Reads the node's place in the tree on the event loop, and fails as {@link #ask} does. */
+    default <T> CompletableFuture<T> readTree(Function<Attachment, T> query) {
+        return ask(answer -> answer.complete(query.apply(core().attachment())));
+    }
 }

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.node;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.threads.Futures;
 import dev.banyan.overlay.base.threads.LibraryThreads;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.mail.MailService;
@@ -115,11 +116,7 @@ final class NodeShutdown {
         components.links().close();
         await("leave the cluster", components.control().leave(), settings.closeTimeout());
         stopRemainingComponents();
-        if (failure == null) {
-            finished.complete(Done.getInstance());
-        } else {
-            finished.completeExceptionally(failure);
-        }
+        Futures.complete(finished, Done.getInstance(), failure);
     }
 
     /** Stops without notifying other nodes. Returns at once if a stop has already begun. */

@@ -9,7 +9,6 @@ import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.files.fetch.ServedBytes;
-import dev.banyan.overlay.files.transfers.OutcomeCounter;
 import dev.banyan.overlay.files.transfers.TransferActivity;
 import dev.banyan.overlay.group.status.JsonNumbers;
 import dev.banyan.overlay.group.status.NodeMetrics;
@@ -135,7 +134,7 @@ final class StatusReporter {
                         .toList(),
                 (int) running,
                 Collections.frequency(states, TransferStatus.State.COMPLETE),
-                transferOutcomes(group.history().outcomeCounts()),
+                group.history().outcomeCounts(),
                 fetched(node.servedBytes()),
                 progress(transfers, group.history().activity()),
                 resources,
@@ -214,10 +213,6 @@ final class StatusReporter {
 
     private static NodeStatus.Fetched fetched(ServedBytes served) {
         return new NodeStatus.Fetched(served.total(From.STORE), served.total(From.GROUP), served.total(From.ORIGIN));
-    }
-
-    private static NodeStatus.TransferEnds transferOutcomes(OutcomeCounter.Counts counts) {
-        return new NodeStatus.TransferEnds(byName(counts.sent()), byName(counts.received()));
     }
 
     private static SortedMap<String, Long> byName(Map<? extends Enum<?>, Long> counts) {

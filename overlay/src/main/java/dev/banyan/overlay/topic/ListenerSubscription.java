@@ -4,6 +4,7 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.threads.Futures;
 import dev.banyan.overlay.base.threads.ListenerThreads;
 import java.util.Objects;
 import java.util.Optional;
@@ -231,10 +232,6 @@ final class ListenerSubscription<T> implements Subscription {
 
     private void complete(@Nullable Throwable failure) {
         wiring.listenerSubscriptions().remove(this);
-        if (failure == null) {
-            ended.complete(Done.getInstance());
-        } else {
-            ended.completeExceptionally(failure);
-        }
+        Futures.complete(ended, Done.getInstance(), failure);
     }
 }

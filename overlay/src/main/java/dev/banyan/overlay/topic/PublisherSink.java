@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.base.threads.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -52,13 +53,7 @@ final class PublisherSink<T> extends AbstractGraphStageWithMaterializedValue<Sin
 
         @Override
         void onAllPublished() {
-            publisher.close().whenComplete((closed, failure) -> {
-                if (failure == null) {
-                    done.complete(closed);
-                } else {
-                    done.completeExceptionally(failure);
-                }
-            });
+            publisher.close().whenComplete((closed, failure) -> Futures.complete(done, closed, failure));
             completeStage();
         }
 

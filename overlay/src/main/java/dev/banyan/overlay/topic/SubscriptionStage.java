@@ -5,6 +5,7 @@ import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.threads.Futures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -136,14 +137,9 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
         public void postStop() {
             reader.close();
             OverlayException failed = failure;
-            reader.whenReleased(saveFailure -> wiring.runtime().callbacks().execute(() -> {
-                Throwable cause = failed == null ? saveFailure : failed;
-                if (cause == null) {
-                    ended.complete(Done.getInstance());
-                } else {
-                    ended.completeExceptionally(cause);
-                }
-            }));
+            reader.whenReleased(saveFailure -> wiring.runtime()
+                    .callbacks()
+                    .execute(() -> Futures.complete(ended, Done.getInstance(), failed == null ? saveFailure : failed)));
         }
 
         private void emitAvailable() {

@@ -40,15 +40,7 @@ public final class ListenerThreads {
      */
     public static <T extends @Nullable Object> CompletionStage<T> detach(CompletionStage<T> fromPekko) {
         CompletableFuture<T> copy = new CompletableFuture<>();
-        fromPekko.whenCompleteAsync(
-                (value, failure) -> {
-                    if (failure == null) {
-                        copy.complete(value);
-                    } else {
-                        copy.completeExceptionally(failure);
-                    }
-                },
-                POOL);
+        fromPekko.whenCompleteAsync((value, failure) -> Futures.complete(copy, value, failure), POOL);
         return copy;
     }
 }

@@ -25,4 +25,14 @@ public final class ThreadPools {
         return new ThreadPoolExecutor(
                 0, threadsMax, idle.toNanos(), TimeUnit.NANOSECONDS, new SynchronousQueue<>(), threads);
     }
+
+    /** Waits for a pool that has been shut down, and returns whether the wait timed out. An interrupt ends the wait, and stays set. */
+    public static boolean outlasts(ThreadPoolExecutor pool, Duration timeout) {
+        try {
+            return !pool.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
 }

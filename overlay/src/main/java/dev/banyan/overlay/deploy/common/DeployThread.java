@@ -2,6 +2,7 @@ package dev.banyan.overlay.deploy.common;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.ThreadPools;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
@@ -33,15 +34,12 @@ public final class DeployThread implements Executor {
     private volatile boolean stopped;
 
     public DeployThread(String ownerName) {
-        executor = new ThreadPoolExecutor(
+        executor = ThreadPools.queueing(
                 1,
-                1,
-                IDLE_TIMEOUT.toMillis(),
-                TimeUnit.MILLISECONDS,
+                IDLE_TIMEOUT,
                 new LinkedBlockingQueue<>(),
-                LibraryThreads.factory("banyan-" + ownerName + "-deploy", true),
-                new ThreadPoolExecutor.DiscardPolicy());
-        executor.allowCoreThreadTimeOut(true);
+                LibraryThreads.factory("banyan-" + ownerName + "-deploy", true));
+        executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** Runs a task, unless the thread has been stopped. */
@@ -106,12 +104,8 @@ public final class DeployThread implements Executor {
 
     /** Waits up to {@link #STOP_TIMEOUT} for the running task to end. Call {@link #stop} first. */
     public void awaitStop() {
-        try {
-            if (!executor.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("a step of a deployment did not end within {}", Durations.format(STOP_TIMEOUT));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (ThreadPools.outlasts(executor, STOP_TIMEOUT)) {
+            LOG.warn("a step of a deployment did not end within {}", Durations.format(STOP_TIMEOUT));
         }
     }
 }

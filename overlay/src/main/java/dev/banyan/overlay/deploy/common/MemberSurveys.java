@@ -2,6 +2,7 @@ package dev.banyan.overlay.deploy.common;
 
 import dev.banyan.overlay.QueryResult;
 import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.base.threads.Futures;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Position;
@@ -83,11 +84,7 @@ public final class MemberSurveys {
         }
         var _ = query(probes, timeout(context.host()), List.of()).whenComplete((surveys, failure) -> {
             surveysInProgress.remove(probes);
-            if (failure == null) {
-                result.complete(surveys);
-            } else {
-                result.completeExceptionally(failure);
-            }
+            Futures.complete(result, surveys, failure);
         });
         return result;
     }

@@ -49,7 +49,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Pushes and removes images, after checking that members would accept that. Thread-safe; blocks only if noted. */
-public final class ImageCommands {
+public record ImageCommands(
+        DeployContext context,
+        ImageSurveys surveys,
+        SavingsSurvey savings,
+        PatchBases patchBases,
+        Function<PushedImage, ServedImage> localCopyFinder) {
     private static final Logger LOG = LoggerFactory.getLogger(ImageCommands.class);
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int LISTED_REFUSALS_MAX = 5;
@@ -96,25 +101,6 @@ public final class ImageCommands {
             List<PushedImage> repeated) {}
 
     private record RepositoryAndSelector(String repository, String selector) {}
-
-    private final DeployContext context;
-    private final ImageSurveys surveys;
-    private final SavingsSurvey savings;
-    private final PatchBases patchBases;
-    private final Function<PushedImage, ServedImage> localCopyFinder;
-
-    public ImageCommands(
-            DeployContext context,
-            ImageSurveys surveys,
-            SavingsSurvey savings,
-            PatchBases patchBases,
-            Function<PushedImage, ServedImage> localCopyFinder) {
-        this.localCopyFinder = localCopyFinder;
-        this.patchBases = patchBases;
-        this.context = context;
-        this.surveys = surveys;
-        this.savings = savings;
-    }
 
     /** The images pushed by this node and by the deployers that it follows. */
     public ImageCatalog catalog() {

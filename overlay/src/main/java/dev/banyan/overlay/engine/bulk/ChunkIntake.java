@@ -24,8 +24,7 @@ final class ChunkIntake {
         TransferHeader header = parts.run().header();
         this.parts = parts;
         this.writes = writes;
-        this.verifiesOnEventLoop =
-                BulkSettings.verifiesOnEventLoop(header.fileBytes(), header.chunkBytes());
+        this.verifiesOnEventLoop = BulkSettings.verifiesOnEventLoop(header.fileBytes(), header.chunkBytes());
     }
 
     /** Takes ownership of a received payload, and returns the handle by which the core refers to it. */

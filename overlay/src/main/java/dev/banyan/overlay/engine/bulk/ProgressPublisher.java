@@ -56,8 +56,7 @@ final class ProgressPublisher {
 
     /** Schedules a snapshot to be published within {@link BulkSettings#SNAPSHOT_INTERVAL}. */
     void publishSoon() {
-        snapshotAlarm.fireBy(wiring.nanoClock().getAsLong()
-                + BulkSettings.SNAPSHOT_INTERVAL.toNanos());
+        snapshotAlarm.fireBy(wiring.nanoClock().getAsLong() + BulkSettings.SNAPSHOT_INTERVAL.toNanos());
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.files.fetch;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.threads.Futures;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.files.transfers.TransferWiring;
 import dev.banyan.overlay.group.GroupContext;
@@ -55,7 +56,7 @@ final class CacheQueries {
     void ask(String key, @Nullable UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
         CompletableFuture<Optional<SharedCopy>> existing = openQueries.get(key);
         if (existing != null) {
-            forwardResult(existing, answer);
+            var _ = existing.whenComplete((content, failure) -> Futures.complete(answer, content, failure));
             return;
         }
         if (wiring.group().isOver() || openQueries.size() >= OPEN_QUERIES_MAX) {
@@ -149,17 +150,6 @@ final class CacheQueries {
                     // Leave the transfer, or the next query would not learn of it and would start a competing download.
                     wiring.tellCoordinator((coordinator, now) -> coordinator.contentEvicted(now, key));
                 }));
-    }
-
-    private static void forwardResult(
-            CompletableFuture<Optional<SharedCopy>> from, CompletableFuture<Optional<SharedCopy>> to) {
-        var _ = from.whenComplete((content, failure) -> {
-            if (failure == null) {
-                to.complete(content);
-            } else {
-                to.completeExceptionally(failure);
-            }
-        });
     }
 
     private void failAsNotCached(String key, CompletableFuture<Optional<SharedCopy>> answer) {

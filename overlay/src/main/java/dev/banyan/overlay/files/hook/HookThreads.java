@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,12 +68,8 @@ final class HookThreads {
 
     private static void shutDownAndWait(ThreadPoolExecutor threads) {
         threads.shutdown();
-        try {
-            if (!threads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("hooks did not stop within {}", Durations.format(STOP_TIMEOUT));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (ThreadPools.outlasts(threads, STOP_TIMEOUT)) {
+            LOG.warn("hooks did not stop within {}", Durations.format(STOP_TIMEOUT));
         }
     }
 }

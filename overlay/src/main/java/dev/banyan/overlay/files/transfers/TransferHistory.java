@@ -14,6 +14,7 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.events.EventHub;
+import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.tree.protocol.NodeId;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -56,7 +57,8 @@ public final class TransferHistory {
     /** The transfers of which this node is only an extra relay, oldest first; at most {@link #endedMax}. They are not listed. */
     private final Map<TransferId, Optional<TransferSnapshot>> relayed;
 
-    private final OutcomeCounter outcomes = new OutcomeCounter();
+    private final SortedMap<String, Long> sentOutcomes = zeroCounts();
+    private final SortedMap<String, Long> receivedOutcomes = zeroCounts();
     private final TransferActivity activity;
     private final TransferTraces traces;
     private final EventHub<ReceivedFile> received;
@@ -189,8 +191,14 @@ public final class TransferHistory {
     }
 
     /** The outcomes of transfers since this node joined the group. */
-    public synchronized OutcomeCounter.Counts outcomeCounts() {
-        return outcomes.counts();
+    public synchronized NodeStatus.TransferEnds outcomeCounts() {
+        return new NodeStatus.TransferEnds(new TreeMap<>(sentOutcomes), new TreeMap<>(receivedOutcomes));
+    }
+
+    private static SortedMap<String, Long> zeroCounts() {
+        SortedMap<String, Long> counts = new TreeMap<>();
+        Stream.of(TransferStatus.Outcome.values()).forEach(outcome -> counts.put(outcome.name(), 0L));
+        return counts;
     }
 
     public synchronized TransferActivity.Metrics activity() {
@@ -329,7 +337,8 @@ public final class TransferHistory {
         entries.put(id, after);
         activity.onTransferChanged(before, after);
         if (before.outcome().isEmpty() && after.outcome().isPresent()) {
-            outcomes.count(after.isSource(), after.outcome().get());
+            (after.isSource() ? sentOutcomes : receivedOutcomes)
+                    .merge(after.outcome().get().name(), 1L, Long::sum);
             TransferStatus status = after.status();
             traces.endSpan(id, status);
             endListeners.forEach(listener -> listener.accept(status));

@@ -263,34 +263,39 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Command.class, _ -> rebuilding, _ -> Behaviors.stopped())
-                .onMessage(ClusterChanged.class, this::onClusterChanged)
-                .onMessage(FlushChanges.class, _ -> flushChanges())
-                .onMessage(RemovedFromCluster.class, _ -> onSelfRemoved())
-                .onMessage(Quarantined.class, this::onQuarantined)
-                .onMessage(PeerStopped.class, this::onPeerStopped)
-                .onMessage(PortChecked.class, m -> executeAll(wiring.core().portChecked(now(), m.address(), m.state())))
-                .onMessage(Synchronise.class, _ -> probeUnsynchronisedPeers())
-                .onMessage(Tick.class, _ -> onTick())
-                .onMessage(Leaving.class, this::onLeaving)
-                .onMessage(
-                        Hailed.class,
-                        m -> afterReleaseTest(m.address(), m.greeting(), outdated -> onProbe(m, outdated)))
-                .onMessage(HailAnswered.class, this::onProbeResponse)
-                .onMessage(ReleaseTested.class, m -> onReleaseTested(m.address(), m.outdated()))
-                .onMessage(GroupsAsked.class, this::onGroupsAsked)
-                .onMessage(GroupsTold.class, this::onGroupsTold)
-                .onMessage(Diagnosed.class, m -> executeAll(wiring.core().diagnosed(m.address(), m.obstacle())))
+                .onAnyMessage(this::onCommand)
                 .build();
+    }
+
+    private Behavior<Command> onCommand(Command command) {
+        switch (command) {
+            case ClusterChanged(var event) -> onClusterChanged(event);
+            case FlushChanges _ -> flushChanges();
+            case RemovedFromCluster _ -> onSelfRemoved();
+            case Quarantined(var address) -> wiring.core().quarantined(now(), ClusterMembers.hostPort(address));
+            case PeerStopped stopped -> onPeerStopped(stopped);
+            case PortChecked(var address, var state) -> executeAll(wiring.core().portChecked(now(), address, state));
+            case Synchronise _ -> probeUnsynchronisedPeers();
+            case Tick _ -> onTick();
+            case Leaving leaving -> onLeaving(leaving);
+            case Hailed m -> afterReleaseTest(m.address(), m.greeting(), outdated -> onProbe(m, outdated));
+            case HailAnswered response -> onProbeResponse(response);
+            case ReleaseTested(var address, var outdated) -> onReleaseTested(address, outdated);
+            case GroupsAsked asked -> onGroupsAsked(asked);
+            case GroupsTold response -> onGroupsTold(response);
+            case Diagnosed(var address, var obstacle) ->
+                executeAll(wiring.core().diagnosed(address, obstacle));
+        }
+        return this;
     }
 
     private long now() {
         return wiring.nanoClock().getAsLong();
     }
 
-    private Behavior<Command> executeAll(List<MembershipEffect> pendingEffects) {
+    private void executeAll(List<MembershipEffect> pendingEffects) {
         pendingEffects.forEach(this::execute);
         publishView();
-        return this;
     }
 
     private void execute(MembershipEffect effect) {
@@ -313,7 +318,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
     }
 
-    private Behavior<Command> onTick() {
+    private void onTick() {
         MembershipCore core = wiring.core();
         if (earlyTicksLeft > 0 && (core.isMember() || --earlyTicksLeft == 0)) {
             earlyTicksLeft = 0;
@@ -332,30 +337,23 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             core.allReachable();
         }
         probeUnsynchronisedPeers();
-        return executeAll(core.tick(nowNanos));
+        executeAll(core.tick(nowNanos));
     }
 
-    private Behavior<Command> probeUnsynchronisedPeers() {
+    private void probeUnsynchronisedPeers() {
         List<String> unsynchronised = wiring.coreNodes().membersToProbe();
         if (!unsynchronised.isEmpty()) {
             sendProbes(unsynchronised);
         }
-        return this;
     }
 
-    private Behavior<Command> onQuarantined(Quarantined quarantined) {
-        wiring.core().quarantined(now(), ClusterMembers.hostPort(quarantined.address()));
-        return this;
-    }
-
-    private Behavior<Command> onPeerStopped(PeerStopped event) {
+    private void onPeerStopped(PeerStopped event) {
         leaveAccelerator.peerStopped();
         stoppedPeers.stopped(ClusterMembers.hostPort(event.address()));
-        return this;
     }
 
     /** Tells {@code handler} whether the sender runs a release before 0.3.0, at once or after a test has shown it. */
-    private Behavior<Command> afterReleaseTest(String address, Optional<Greeting> greeting, Consumer<Boolean> handler) {
+    private void afterReleaseTest(String address, Optional<Greeting> greeting, Consumer<Boolean> handler) {
         int version = versionsOf(greeting).newest();
         Optional<CoreGreeting> coreGreeting = greeting.flatMap(Greeting::core);
         if (coreGreeting.isPresent() && !Baseline.needsTest(version)) {
@@ -370,12 +368,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                                     .apply(address, coreGreeting.get().linkAddress()),
                             (outdated, failure) -> new ReleaseTested(address, failure == null && outdated));
         }
-        return this;
     }
 
-    private Behavior<Command> onReleaseTested(String address, boolean outdated) {
+    private void onReleaseTested(String address, boolean outdated) {
         releaseTests.completeTest(now(), address, outdated).forEach(handler -> handler.accept(outdated));
-        return this;
     }
 
     private static WireVersions versionsOf(Optional<Greeting> greeting) {
@@ -398,10 +394,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
     }
 
-    private Behavior<Command> onProbeResponse(HailAnswered response) {
+    private void onProbeResponse(HailAnswered response) {
         String address = response.address();
         boolean hadPassed = releaseTests.passedRecentTest(now(), address);
-        return afterReleaseTest(address, response.greeting(), outdated -> {
+        afterReleaseTest(address, response.greeting(), outdated -> {
             onGreeting(address, response.greeting(), outdated, true);
             if (!hadPassed && releaseTests.passedRecentTest(now(), address) && isOutsideOwnCluster(address)) {
                 // Probe again: the previous probe preceded the release test, and so did not state this node's cluster.
@@ -445,25 +441,22 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return new ClusterSize(0, address());
     }
 
-    private Behavior<Command> onGroupsAsked(GroupsAsked asked) {
+    private void onGroupsAsked(GroupsAsked asked) {
         asked.replyTo().tell(new GroupsTold(List.copyOf(wiring.groups().roots().keySet())));
-        return this;
     }
 
-    private Behavior<Command> onGroupsTold(GroupsTold response) {
+    private void onGroupsTold(GroupsTold response) {
         wiring.core().groupsReceived(response.groups());
         publishView();
-        return this;
     }
 
     private String address() {
         return ClusterMembers.hostPort(cluster.selfMember().address());
     }
 
-    private Behavior<Command> onLeaving(Leaving leaving) {
+    private void onLeaving(Leaving leaving) {
         wiring.core().markLeaving();
         leaving.joinRequested().complete(joinRequested);
-        return this;
     }
 
     private void publishView() {
@@ -477,8 +470,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                         List.copyOf(core.othersGroups())));
     }
 
-    private Behavior<Command> onClusterChanged(ClusterChanged changed) {
-        ClusterEvent.ClusterDomainEvent event = changed.event();
+    private void onClusterChanged(ClusterEvent.ClusterDomainEvent event) {
         if (event instanceof ClusterEvent.MemberRemoved removed) {
             if (changedMembers.contains(removed.member().uniqueAddress())) {
                 // Flush first, so that the MembershipCore sees the member's last status: whether it left or was downed.
@@ -495,7 +487,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         } else if (event instanceof ClusterEvent.ReachabilityEvent about) {
             markChanged(about.member());
         }
-        return this;
     }
 
     private void markChanged(Member member) {
@@ -505,14 +496,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         changedMembers.add(member.uniqueAddress());
     }
 
-    private Behavior<Command> onSelfRemoved() {
+    private void onSelfRemoved() {
         flushChanges();
-        return executeAll(wiring.core().selfRemoved(now()));
+        executeAll(wiring.core().selfRemoved(now()));
     }
 
-    private Behavior<Command> flushChanges() {
+    private void flushChanges() {
         if (changedMembers.isEmpty()) {
-            return this;
+            return;
         }
         changedMembers.clear();
         UniqueAddress own = cluster.selfMember().uniqueAddress();
@@ -527,7 +518,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         wiring.coreNodes()
                 .takeSizeAdvice(peers.size() + 1)
                 .ifPresent(getContext().getLog()::warn);
-        return executeAll(wiring.core().clusterChanged(now(), self.isPresent(), peers));
+        executeAll(wiring.core().clusterChanged(now(), self.isPresent(), peers));
     }
 
     /** @param self this node, if it is active */

@@ -370,12 +370,8 @@ public final class RecordService implements SideChannel {
         stopped = true;
         thread.execute(() -> writer.ifPresent(RecordWriter::flush));
         thread.shutdown();
-        try {
-            if (!thread.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                thread.shutdownNow();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (ThreadPools.outlasts(thread, STOP_TIMEOUT)) {
+            thread.shutdownNow();
         }
     }
 

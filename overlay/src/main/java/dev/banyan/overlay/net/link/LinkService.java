@@ -125,10 +125,7 @@ public final class LinkService implements AutoCloseable {
 
     private static Pacer nodePacer(Wiring wiring, LinkTransport transport, long bitsPerSecond) {
         return new Pacer(
-                transport.fileLoops().next(),
-                wiring.nanoClock(),
-                bitsPerSecond,
-                LinkSettings.UP_BURST.toNanos());
+                transport.fileLoops().next(), wiring.nanoClock(), bitsPerSecond, LinkSettings.UP_BURST.toNanos());
     }
 
     /** Changes the limits on the total send and receive rates of all bulk links; 0 for no limit. */
@@ -165,11 +162,7 @@ public final class LinkService implements AutoCloseable {
      * @param bitsPerSecond the initial rate; 0 for no limit
      */
     public Pacer newPacer(EventLoop loop, long bitsPerSecond) {
-        return new Pacer(
-                loop,
-                runtime.nanoClock,
-                bitsPerSecond,
-                LinkSettings.UP_BURST.toNanos());
+        return new Pacer(loop, runtime.nanoClock, bitsPerSecond, LinkSettings.UP_BURST.toNanos());
     }
 
     private Channel bind() {

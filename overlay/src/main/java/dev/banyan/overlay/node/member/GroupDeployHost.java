@@ -4,7 +4,6 @@ import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.common.DeployHost;
 import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.files.release.ReleaseSender;
-import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.tree.protocol.NodeId;
 import java.nio.channels.FileChannel;
 import java.util.List;
@@ -67,9 +66,8 @@ record GroupDeployHost(MemberFeatures member) implements DeployHost {
 
     @Override
     public CompletionStage<Optional<String>> root() {
-        GroupContext context = member.context();
-        return context.ask(answer -> answer.complete(
-                context.core().attachment().root().map(root -> root.id().name())));
+        return member.context()
+                .readTree(tree -> tree.root().map(root -> root.id().name()));
     }
 
     @Override

@@ -71,7 +71,7 @@ final class MemberFeatures {
     final Lazy<DeploymentService> deployments;
     final MemberLifecycle memberLifecycle;
 
-    private final GroupAddressees addressees;
+    final GroupAddressees addressees;
     private volatile Optional<Path> receiveDirectory;
     private volatile long upLimitBitsPerSecond;
     private volatile long crossSiteLimitBitsPerSecond;
@@ -160,7 +160,7 @@ final class MemberFeatures {
             });
         }
         return new SignedStreams(
-                new CurrentStreams(() -> session().live()),
+                () -> session().live(),
                 new SignedStreams.Wiring(
                         groupName,
                         topic.permissions(),
@@ -213,8 +213,7 @@ final class MemberFeatures {
     }
 
     private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
-        Lazy<SessionTransfers> transfers = new Lazy<>(() -> new SessionTransfers(
-                group, services, new SessionTransfers.Wiring(this, storage.get(), releases.get())));
+        Lazy<SessionTransfers> transfers = new Lazy<>(() -> new SessionTransfers(group, this));
         return new SessionFeatures(
                 group, transfers, new LazyTransfers(transfers), state.actions(group, links), durableTopics);
     }
@@ -256,10 +255,6 @@ final class MemberFeatures {
 
     List<String> resolveRecipients(List<String> recipients) {
         return addressees.resolve(recipients);
-    }
-
-    List<String> failedRecipients(List<String> recipients) {
-        return addressees.failedMembers(recipients);
     }
 
     /** See {@link UnreachableMembers#selectedBy}. Unknown labels match no selector, because it may be a grant's limit. */

@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -42,7 +41,7 @@ final class RoundTrips {
         queries.leaveUnsigned(TOPIC);
         this.coordinates = queries.reservedQuestions(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
         this.group = group;
-        coordinates.answerLater(_ -> readAttachment(Attachment::coordinate));
+        coordinates.answerLater(_ -> group.get().readTree(Attachment::coordinate));
     }
 
     /**
@@ -54,21 +53,17 @@ final class RoundTrips {
         try {
             // Read the measured times before sending the query, so that the read does not queue behind the responses.
             CompletableFuture<SortedMap<String, RoundTrip>> measured =
-                    readAttachment(attachment -> to(members, Map.of(), attachment));
+                    group.get().readTree(attachment -> to(members, Map.of(), attachment));
             CompletableFuture<SortedMap<String, RoundTrip>> all = coordinates
                     .ask("", QUERY_TIMEOUT)
-                    .thenCompose(answers -> readAttachment(attachment -> to(members, answers.byMember(), attachment)))
+                    .thenCompose(
+                            answers -> group.get().readTree(attachment -> to(members, answers.byMember(), attachment)))
                     .toCompletableFuture();
             return measured.thenCompose(
                     known -> all.completeOnTimeout(known, REAL_TIME_MAX.toNanos(), TimeUnit.NANOSECONDS));
         } catch (OverlayException e) {
             return CompletableFuture.failedStage(e);
         }
-    }
-
-    private <T> CompletableFuture<T> readAttachment(Function<Attachment, T> query) {
-        GroupContext current = group.get();
-        return current.ask(answer -> answer.complete(query.apply(current.core().attachment())));
     }
 
     private static SortedMap<String, RoundTrip> to(

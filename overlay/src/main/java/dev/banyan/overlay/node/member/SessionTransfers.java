@@ -16,24 +16,25 @@ import java.util.function.Supplier;
 
 /** The transfers of one session of a group, and the features on top of them, which start lazily. Thread-safe. */
 final class SessionTransfers {
-    /** The member's components that outlive the session. */
-    record Wiring(MemberFeatures member, ReceiveStorage storage, Releases releases) {}
 
     private final GroupTransfers transfers;
     private final Patches patches;
     private final Lazy<FileSender> sender;
     private final Lazy<Fetches> fetches;
 
-    SessionTransfers(GroupContext group, NodeServices node, Wiring memberWiring) {
+    SessionTransfers(GroupContext group, MemberFeatures member) {
+        NodeServices node = member.services;
+        ReceiveStorage storage = member.storage.get();
+        Releases releases = member.releases.get();
         TransferServices services = node.transfers().get();
         TransferWiring wiring = new TransferWiring(
                 group,
                 services.factory(),
                 services.sendSettings(),
                 services.numbers(),
-                memberWiring.member().history.get(),
+                member.history.get(),
                 services.sources(),
-                memberWiring.member().members::all);
+                member.members::all);
         this.fetches = new Lazy<>(() ->
                 new Fetches(wiring, transfers(), node.fetch().get(), patches().offers()));
         this.patches = new Patches(
@@ -43,18 +44,18 @@ final class SessionTransfers {
                         wiring,
                         transfers(),
                         node.patches().get(),
-                        memberWiring.member().state.queries(),
-                        memberWiring.member().sites::sitesOfLiveMembers,
-                        () -> memberWiring.member().transfers().fetches().requests(),
-                        memberWiring.storage()::directory,
+                        member.state.queries(),
+                        member.sites::sitesOfLiveMembers,
+                        () -> member.transfers().fetches().requests(),
+                        storage::directory,
                         () -> node.fetch().get().contentCache()));
-        this.transfers = new GroupTransfers(wiring, memberWiring.storage(), memberWiring.releases(), fetches, patches);
+        this.transfers = new GroupTransfers(wiring, storage, releases, fetches, patches);
         this.sender = new Lazy<>(() -> new FileSender(
                 wiring,
                 transfers,
-                new KnownMembers(memberWiring.member(), group.host()),
-                memberWiring.releases().stamps(),
-                memberWiring.releases().preflight(),
+                new KnownMembers(member, group.host()),
+                releases.stamps(),
+                releases.preflight(),
                 patches.offers()));
     }
 
@@ -93,7 +94,7 @@ final class SessionTransfers {
 
         @Override
         public List<String> unreachable(List<String> recipients) {
-            return member.failedRecipients(recipients);
+            return member.addressees.failedMembers(recipients);
         }
 
         @Override

@@ -113,7 +113,7 @@ final class StateBinding implements QueryService.Group {
 
     @Override
     public List<String> unreachable(List<String> namesAndLabels) {
-        return member.failedRecipients(namesAndLabels);
+        return member.addressees.failedMembers(namesAndLabels);
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.banyan.overlay.OverlayException.Reason;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.engine.state.core.StateMessage;
-import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.GroupSession;
 import dev.banyan.overlay.group.survey.Positions;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,8 +65,11 @@ final class Surveys {
         this.queries = queries;
         this.members = members;
         this.session = session;
-        queries.respond(POSITION.topic(), () -> readTree(this::encodedPosition).thenApply(this::requireFits));
-        queries.respond(MEMBER_COUNT.topic(), () -> readTree(tree -> SurveyCodec.encode(countAtRoot(tree))));
+        queries.respond(
+                POSITION.topic(),
+                () -> session.get().readTree(this::encodedPosition).thenApply(this::requireFits));
+        queries.respond(
+                MEMBER_COUNT.topic(), () -> session.get().readTree(tree -> SurveyCodec.encode(countAtRoot(tree))));
         queries.respond(
                 LAST_CHANGE.topic(),
                 () -> CompletableFuture.completedFuture(
@@ -109,7 +110,7 @@ final class Surveys {
     /** The number of members that a transfer would reach now. Only the root knows it, so the query travels only up the tree. */
     CompletionStage<Integer> memberCount() {
         return root().thenCompose(root -> root.isEmpty() || root.get().equals(host().self())
-                ? readTree(Surveys::countAtRoot)
+                ? session.get().readTree(Surveys::countAtRoot)
                 : askOne(MEMBER_COUNT, root.get()));
     }
 
@@ -179,13 +180,9 @@ final class Surveys {
     }
 
     private CompletableFuture<Optional<NodeId>> root() {
-        return readTree(tree -> tree.root().map(Member::id))
+        return session.get()
+                .readTree(tree -> tree.root().map(Member::id))
                 .orTimeout(NodeActors.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private <T> CompletableFuture<T> readTree(Function<Attachment, T> query) {
-        GroupContext current = session.get();
-        return current.ask(answer -> answer.complete(query.apply(current.core().attachment())));
     }
 
     private GroupHost host() {

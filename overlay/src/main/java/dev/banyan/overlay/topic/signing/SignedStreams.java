@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,12 +56,14 @@ public final class SignedStreams implements LiveStreams {
      */
     private static final long BLOCKING_HELD_BYTES_MAX = 3L * MessageFormat.BODY_BYTES_MAX;
 
-    private final LiveStreams delegate;
+    /** The streams of the node's current session in the group. */
+    private final Supplier<LiveStreams> delegate;
+
     private final Wiring wiring;
     private final BatchVerifier verifier;
     private @Nullable CompletionStage<?> announcement;
 
-    public SignedStreams(LiveStreams delegate, Wiring wiring) {
+    public SignedStreams(Supplier<LiveStreams> delegate, Wiring wiring) {
         this.delegate = delegate;
         this.wiring = wiring;
         this.verifier = new BatchVerifier(
@@ -75,9 +78,9 @@ public final class SignedStreams implements LiveStreams {
     @Override
     public OutgoingStream publish(String topic, PublisherListener listener) {
         if (!wiring.signatures().canSign()) {
-            return delegate.publish(topic, listener);
+            return delegate.get().publish(topic, listener);
         }
-        SigningStream stream = new SigningStream(delegate, topic, listener, wiring);
+        SigningStream stream = new SigningStream(delegate.get(), topic, listener, wiring);
         if (!verifier.permits(stream.stream())) {
             stream.fail(BatchVerifier.unlistedReason(stream.stream()) + "; publish from a node that it lists");
         }
@@ -87,7 +90,7 @@ public final class SignedStreams implements LiveStreams {
     @Override
     public IncomingStreams subscribe(String key, StartAt start, SlowPolicy policy, SubscriberListener listener) {
         if (!verifier.restricts(key)) {
-            return delegate.subscribe(key, start, policy, listener);
+            return delegate.get().subscribe(key, start, policy, listener);
         }
         Duration skew = wiring.permissions().clockSkew();
         return new VerifiedSubscription(
@@ -103,7 +106,7 @@ public final class SignedStreams implements LiveStreams {
                         wiring.endedMax(),
                         new SerialExecutor(ListenerThreads.POOL)),
                 listener,
-                verifying -> delegate.subscribe(key, start, policy, verifying));
+                verifying -> delegate.get().subscribe(key, start, policy, verifying));
     }
 
     /**
@@ -124,16 +127,16 @@ public final class SignedStreams implements LiveStreams {
 
     @Override
     public Optional<String> olderMember() {
-        return delegate.olderMember();
+        return delegate.get().olderMember();
     }
 
     @Override
     public CompletionStage<LiveUsage> resourceUsage() {
-        return delegate.resourceUsage();
+        return delegate.get().resourceUsage();
     }
 
     @Override
     public CompletionStage<List<TopicStatistics>> topics() {
-        return delegate.topics();
+        return delegate.get().topics();
     }
 }

@@ -13,8 +13,7 @@ class BulkSettingsTest {
     @Test
     void defaultsAreValid() {
         BulkSettings settings = BulkSettings.from(Section.at(ConfigFactory.load(), "banyan.bulk"));
-        assertThat(settings)
-                .isEqualTo(new BulkSettings(32 << 20, 0, 0, Duration.ofHours(24), false, PatchMode.AUTO));
+        assertThat(settings).isEqualTo(new BulkSettings(32 << 20, 0, 0, Duration.ofHours(24), false, PatchMode.AUTO));
     }
 
     @Test

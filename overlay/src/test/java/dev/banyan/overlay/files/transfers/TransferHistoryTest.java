@@ -179,9 +179,9 @@ class TransferHistoryTest {
                 .returns(RecipientStatus.State.CANCELLED, RecipientStatus::state)
                 .returns(7L, RecipientStatus::verifiedBytes);
         assertThat(history.outcomeCounts().sent())
-                .containsEntry(Outcome.COMPLETE, 1L)
-                .containsEntry(Outcome.CANCELLED, 1L)
-                .containsEntry(Outcome.FAILED, 0L);
+                .containsEntry("COMPLETE", 1L)
+                .containsEntry("CANCELLED", 1L)
+                .containsEntry("FAILED", 0L);
     }
 
     private Outcome ended(TransferOutcome known) {

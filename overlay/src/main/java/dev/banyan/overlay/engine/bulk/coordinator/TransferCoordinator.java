@@ -11,7 +11,6 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
-import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.Member;
@@ -154,8 +153,7 @@ public final class TransferCoordinator {
             long nowNanos, TransferId id, NodeId peer, BulkLinkCloseReason reason) {
         return update(nowNanos, id, transfer -> {
             transfer.redial(peer)
-                    .ifPresent(redial -> redial.onClosedOrDialFailed(
-                            nowNanos, CoordinatorSettings.REDIAL));
+                    .ifPresent(redial -> redial.onClosedOrDialFailed(nowNanos, CoordinatorSettings.REDIAL));
             if (reason != BulkLinkCloseReason.UNREACHABLE) {
                 transfer.openLinks.computeIfPresent(peer, (_, count) -> count > 1 ? count - 1 : null);
                 if (!transfer.openLinks.containsKey(peer)) {

@@ -65,9 +65,7 @@ final class ProgressNotifier {
     }
 
     long nextWakeNanos() {
-        return hasAnythingToReport()
-                ? lastFlushNanos + TransferSettings.HAVE_INTERVAL.toNanos()
-                : TreeProtocol.NEVER;
+        return hasAnythingToReport() ? lastFlushNanos + TransferSettings.HAVE_INTERVAL.toNanos() : TreeProtocol.NEVER;
     }
 
     private boolean hasAnythingToReport() {

@@ -48,6 +48,7 @@ public record TransferSettings(
 
     /** Maximum number of outstanding requests of {@link Repairs}, over all links; pulls do not count. */
     static final int REQUEST_WINDOW = 16;
+
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
     /** Maximum number of chunks handed to one link and not yet sent. */
     static final int UNSENT_CHUNKS_LIMIT = 4;

@@ -201,8 +201,7 @@ record Announcer(LiveState state) {
             if (intervalPassed && !link.batchedPositions.isEmpty()) {
                 link.urgentPositions.addAll(link.batchedPositions);
                 link.batchedPositions.clear();
-                link.positionsDueNanos =
-                        state.nowNanos + LiveSettings.POSITION_INTERVAL.toNanos();
+                link.positionsDueNanos = state.nowNanos + LiveSettings.POSITION_INTERVAL.toNanos();
             }
             sendAwaited(link);
             while (!link.urgentPositions.isEmpty()) {

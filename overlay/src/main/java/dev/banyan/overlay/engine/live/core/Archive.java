@@ -237,9 +237,7 @@ final class Archive {
         }
         boolean full = streams.size() > state.settings.tombstoneLimit();
         for (StreamState stream : streams.values()) {
-            if (!full
-                    && state.elapsedNanos() - stream.archivedNanos
-                            < LiveSettings.TOMBSTONE_KEEP.toNanos()) {
+            if (!full && state.elapsedNanos() - stream.archivedNanos < LiveSettings.TOMBSTONE_KEEP.toNanos()) {
                 return null;
             }
             if (!stream.pinned) {

@@ -38,7 +38,7 @@ abstract class Outlet {
     /** Sends or delivers as many bytes as there is room for. Must be called again when there is more room. */
     final void transferQueued(LiveState state) {
         scheduled = false;
-        
+
         while (roomBytes() > 0 && admitAndCheckQueued()) {
             Cursor next = queue.remove();
             next.queued = false;

@@ -80,8 +80,7 @@ record Upstreams(LiveState state, Retention retention, Subscribers subscribers) 
         }
         for (Channel other : stream.channels) {
             if (other != current && other.peerLogEnd > stream.logEnd && canBeUpstream(other)) {
-                return current.upstreamActiveNanos
-                        + LiveSettings.UPSTREAM_IDLE.toNanos();
+                return current.upstreamActiveNanos + LiveSettings.UPSTREAM_IDLE.toNanos();
             }
         }
         return Long.MAX_VALUE;
@@ -93,8 +92,7 @@ record Upstreams(LiveState state, Retention retention, Subscribers subscribers) 
             return false;
         }
         return !upstream.deliveredAsUpstream
-                || state.nowNanos - upstream.upstreamActiveNanos
-                        >= LiveSettings.UPSTREAM_IDLE.toNanos();
+                || state.nowNanos - upstream.upstreamActiveNanos >= LiveSettings.UPSTREAM_IDLE.toNanos();
     }
 
     private boolean canBeUpstream(Channel channel) {

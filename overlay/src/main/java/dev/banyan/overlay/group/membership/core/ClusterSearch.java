@@ -124,9 +124,7 @@ final class ClusterSearch {
         deferUntilNanos = nowNanos;
         warnedNanos = nowNanos;
         warningIntervalNanos = MembershipSettings.WARNING_INTERVAL.toNanos();
-        diagnosedNanos = nowNanos
-                + FIRST_DIAGNOSIS_DELAY.toNanos()
-                - MembershipSettings.WARNING_INTERVAL.toNanos();
+        diagnosedNanos = nowNanos + FIRST_DIAGNOSIS_DELAY.toNanos() - MembershipSettings.WARNING_INTERVAL.toNanos();
         probes.reset(nowNanos);
         refreshCandidates(nowNanos);
         if (candidates.isEmpty() && !joinAddresses.awaitsDiscovery()) {
@@ -288,7 +286,8 @@ final class ClusterSearch {
             probes.probe(nowNanos, candidates);
         }
         // A member that responds is compatible and will admit this node, so no diagnosis is needed in that case.
-        if (nowNanos - diagnosedNanos >= MembershipSettings.WARNING_INTERVAL.toNanos() && !hasRecentMemberResponse(nowNanos)) {
+        if (nowNanos - diagnosedNanos >= MembershipSettings.WARNING_INTERVAL.toNanos()
+                && !hasRecentMemberResponse(nowNanos)) {
             diagnosedNanos = nowNanos;
             effects.add(new MembershipEffect.Diagnose(
                     candidates.stream().limit(DIAGNOSES_MAX).toList()));

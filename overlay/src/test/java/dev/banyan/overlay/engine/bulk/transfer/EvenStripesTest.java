@@ -44,8 +44,7 @@ class EvenStripesTest {
 
     /** How many chunks the first was handed. */
     private int firstRow() {
-        return (int) (source.core.stats().sentBytes() / Fixtures.CHUNK)
-                - TransferSettings.UNSENT_CHUNKS_LIMIT;
+        return (int) (source.core.stats().sentBytes() / Fixtures.CHUNK) - TransferSettings.UNSENT_CHUNKS_LIMIT;
     }
 
     @Test

@@ -18,10 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs {@link MembershipCore}s with the default settings on a network with random delays, and a minimal model of Pekko Cluster. */
 final class SimulatedInstances {
     private static final MembershipSettings DEFAULTS = new MembershipSettings(
-            Duration.ofSeconds(60),
-            Duration.ofSeconds(30),
-            Duration.ofSeconds(10), Duration.ofSeconds(10),
-            2000);
+            Duration.ofSeconds(60), Duration.ofSeconds(30), Duration.ofSeconds(10), Duration.ofSeconds(10), 2000);
 
     private static final int DELAY_MILLIS_MAX = 200;
     private static final int JOIN_RETRY_MILLIS = 3000;

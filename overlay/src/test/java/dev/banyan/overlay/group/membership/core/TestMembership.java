@@ -7,10 +7,7 @@ import java.util.List;
 /** The settings and the starting nodes of the membership tests. */
 final class TestMembership {
     static final MembershipSettings SETTINGS = new MembershipSettings(
-            Duration.ofSeconds(60),
-            Duration.ofSeconds(15),
-            Duration.ofSeconds(10), Duration.ofSeconds(10),
-            100);
+            Duration.ofSeconds(60), Duration.ofSeconds(15), Duration.ofSeconds(10), Duration.ofSeconds(10), 100);
 
     static final Duration SEED_WAIT = Duration.ofSeconds(3);
 
