@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 
 /** The transfers of one session of a group, and the features on top of them, which start lazily. Thread-safe. */
 final class SessionTransfers {
-
     private final GroupTransfers transfers;
     private final Patches patches;
     private final Lazy<FileSender> sender;

@@ -18,8 +18,6 @@ class BulkSettingsTest {
 
     @Test
     void theEventLoopVerifiesLargerChunksOnlyOfSmallFiles() {
-        BulkSettings settings = BulkSettings.from(Section.at(ConfigFactory.load(), "banyan.bulk"));
-
         assertThat(BulkSettings.verifiesOnEventLoop(1L << 30, 64 << 10)).isTrue();
         assertThat(BulkSettings.verifiesOnEventLoop(64 << 20, 256 << 10)).isTrue();
         assertThat(BulkSettings.verifiesOnEventLoop(64 << 20, 512 << 10)).isFalse();

@@ -47,9 +47,9 @@ final class EvenStripes {
             long stallDeadlineNanos = link.lastSentNanos + STALL_NANOS;
             if (!takesAllStripes(link)
                     && first >= 0
-                    && first > leadingIndex - indexSpan(state, LATE_QUEUES, link)
+                    && first > leadingIndex - indexSpan(LATE_QUEUES, link)
                     && state.nowNanos < stallDeadlineNanos) {
-                pushLimit = Math.min(pushLimit, first + indexSpan(state, AHEAD_QUEUES, link));
+                pushLimit = Math.min(pushLimit, first + indexSpan(AHEAD_QUEUES, link));
                 wakeNanos = Math.min(wakeNanos, stallDeadlineNanos);
             }
         }
@@ -62,7 +62,7 @@ final class EvenStripes {
      */
     static boolean trailsOtherStripes(TransferState state, BulkPeer link) {
         int trailingThreshold = link.downstream.firstToPush()
-                + indexSpan(state, AHEAD_QUEUES, link)
+                + indexSpan(AHEAD_QUEUES, link)
                 - 2 * link.downstream.stripes().count();
         return !takesAllStripes(link)
                 && state.links.values().stream()
@@ -78,7 +78,7 @@ final class EvenStripes {
     }
 
     /** Converts a number of link queues within one stripe to a difference between chunk indexes. */
-    private static int indexSpan(TransferState state, int queues, BulkPeer link) {
+    private static int indexSpan(int queues, BulkPeer link) {
         return queues
                 * TransferSettings.UNSENT_CHUNKS_LIMIT
                 * link.downstream.stripes().count();
