@@ -8,14 +8,21 @@ import java.util.random.RandomGenerator;
 
 /** Models delay, jitter, loss and partitions between nodes, and computes the arrival times of messages. */
 final class Network {
+    private static final int PURGE_SIZE_MIN = 1024;
+
     private final SimSettings settings;
     private final SimDelay delay;
     private final RandomGenerator random;
     private final SimMetrics metrics;
     private final long jitterNanos;
     private final long retransmitNanos;
-    /** The latest arrival time for each ordered pair of nodes, so that jitter does not reorder their datagrams. */
-    private final Map<Long, Long> lastArrivalNanos = new LinkedHashMap<>();
+    /**
+     * The latest arrival time for each ordered pair of nodes, so that jitter does not reorder their datagrams. Past
+     * times are purged whenever the table has doubled, so its size follows the number of datagrams in flight.
+     */
+    final Map<Long, Long> lastArrivalNanos = new LinkedHashMap<>();
+
+    private int purgeSize = PURGE_SIZE_MIN;
 
     private final List<SimPartition> partitions = new ArrayList<>();
     private boolean partitionsSettled;
@@ -80,6 +87,10 @@ final class Network {
         long arrival = nowNanos + oneWayNanos(from, to);
         if (jitterNanos == 0) {
             return arrival;
+        }
+        if (lastArrivalNanos.size() >= purgeSize) {
+            lastArrivalNanos.values().removeIf(last -> last < nowNanos);
+            purgeSize = Math.max(PURGE_SIZE_MIN, 2 * lastArrivalNanos.size());
         }
         // Unique like a shift by 32 bits, whose keys would have few distinct hash codes.
         return lastArrivalNanos.merge(from * 0x9E3779B9L + to, arrival + jitter(), Math::max);
