@@ -1,5 +1,6 @@
 package dev.banyan.tree.actor;
 
+import dev.banyan.tree.narada.MeshMessage;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.WireBytes;
@@ -17,7 +18,7 @@ public final class TreeMessageSize {
 
     /** Returns the encoded size in bytes, without framing. */
     public static int of(TreeMessage message) {
-        return ofRecord(message);
+        return message instanceof MeshMessage.Refresh refresh ? ofRefresh(refresh) : ofRecord(message);
     }
 
     private static int ofRecord(Object record) {
@@ -42,5 +43,31 @@ public final class TreeMessageSize {
             case List<?> list -> WireBytes.of(list, TreeMessageSize::ofValue);
             default -> ofRecord(value);
         };
+    }
+
+    /** Avoids reflection and indirect calls for the routes, of which each of Narada's refreshes has one per member. */
+    private static int ofRefresh(MeshMessage.Refresh refresh) {
+        int bytes = OVERHEAD_BY_KIND.getOrDefault(MeshMessage.Refresh.class, WireBytes.RECORD)
+                + WireBytes.of(refresh.sequence())
+                + WireBytes.of(refresh.echo())
+                + WireBytes.of(refresh.holdMicros())
+                + WireBytes.of(refresh.degree())
+                + WireBytes.FLAG
+                + WireBytes.of(refresh.digest())
+                + WireBytes.of(refresh.members())
+                + ofValue(refresh.gone())
+                + WireBytes.of(refresh.routes().size());
+        for (MeshMessage.Route route : refresh.routes()) {
+            List<Integer> hops = route.hops();
+            bytes += WireBytes.RECORD
+                    + WireBytes.of(route.sequence())
+                    + WireBytes.of(route.delayMicros())
+                    + WireBytes.of(route.cost())
+                    + WireBytes.of(hops.size());
+            for (int i = 0; i < hops.size(); i++) {
+                bytes += WireBytes.of(hops.get(i));
+            }
+        }
+        return bytes;
     }
 }
