@@ -68,7 +68,11 @@ final class Workspace implements AutoCloseable {
     /** Creates a file of random bytes that depend only on the seed. */
     Path createRandomFile(long bytes, long seed) {
         Path file = root().resolve("random.bin");
-        RandomFile.write(file, bytes, seed);
+        try {
+            RandomFile.write(file, bytes, seed);
+        } catch (BenchException e) {
+            throw new BenchException(e.getMessage() + "; specify another directory with --dir", e);
+        }
         return file;
     }
 

@@ -57,6 +57,17 @@ class WorkspaceTest {
     }
 
     @Test
+    void aFileThatCannotBeWrittenIsAnErrorThatSuggestsAnotherDirectory() {
+        try (Workspace workspace = Workspace.create(parent, false)) {
+            Path occupied = workspace.createDirectoryFor("random.bin");
+
+            assertThatThrownBy(() -> workspace.createRandomFile(1, 1))
+                    .isInstanceOf(BenchException.class)
+                    .hasMessageContainingAll("cannot write " + occupied, "specify another directory with --dir");
+        }
+    }
+
+    @Test
     void generatedBytesAreTheSameForTheSameSeed() throws IOException {
         try (Workspace one = Workspace.create(parent, false);
                 Workspace two = Workspace.create(parent, false)) {
