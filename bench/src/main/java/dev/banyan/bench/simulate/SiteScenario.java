@@ -76,7 +76,8 @@ public final class SiteScenario {
                         "banyan.tree.protocol",
                         ConfigValueFactory.fromAnyRef(plan.protocol().settingName()));
         SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), plan.fanOut());
-        this.group = sites.newGroup(seed, settings, new CodecSizes(), UPLINK_BITS_PER_SECOND);
+        this.group = new SimGroup(seed, settings, sites::oneWayNanos, settings.builder()::create, new CodecSizes());
+        sites.applyTo(group, UPLINK_BITS_PER_SECOND);
     }
 
     /** Runs the scenario; call once. */

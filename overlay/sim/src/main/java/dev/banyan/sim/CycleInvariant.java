@@ -2,7 +2,7 @@ package dev.banyan.sim;
 
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.sim.SimInvariant;
-import dev.banyan.tree.sim.SimView;
+import dev.banyan.tree.sim.Simulation;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -41,20 +41,20 @@ final class CycleInvariant implements SimInvariant {
     }
 
     @Override
-    public Optional<String> violation(SimView view, int changedNode) {
-        if (view.nowNanos() < nextCheckNanos) {
+    public Optional<String> violation(Simulation simulation, int changedNode) {
+        if (simulation.nowNanos() < nextCheckNanos) {
             return Optional.empty();
         }
-        nextCheckNanos = view.nowNanos() + CHECK_INTERVAL_NANOS;
+        nextCheckNanos = simulation.nowNanos() + CHECK_INTERVAL_NANOS;
         List<NodeId> found = findCycle()
-                .filter(c -> c.stream().noneMatch(n -> view.isFrozen(SimNames.index(n))))
+                .filter(c -> c.stream().noneMatch(n -> simulation.isFrozen(SimNames.index(n))))
                 .orElse(null);
         if (found == null || !found.equals(cycle)) {
             cycle = found;
-            cycleSinceNanos = view.nowNanos();
+            cycleSinceNanos = simulation.nowNanos();
             return Optional.empty();
         }
-        long age = view.nowNanos() - cycleSinceNanos;
+        long age = simulation.nowNanos() - cycleSinceNanos;
         return age > group.maxCycleNanos()
                 ? Optional.of("cycle of " + found + " for " + age / 1_000_000 + " ms")
                 : Optional.empty();

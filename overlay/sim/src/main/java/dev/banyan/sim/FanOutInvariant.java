@@ -2,7 +2,7 @@ package dev.banyan.sim;
 
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.sim.SimInvariant;
-import dev.banyan.tree.sim.SimView;
+import dev.banyan.tree.sim.Simulation;
 import java.util.Optional;
 
 /**
@@ -14,7 +14,7 @@ import java.util.Optional;
 record FanOutInvariant(SimGroup group, int outboundSlotsMax) implements SimInvariant {
 
     @Override
-    public Optional<String> violation(SimView view, int changedNode) {
+    public Optional<String> violation(Simulation simulation, int changedNode) {
         SimNode node = group.nodeAt(changedNode);
         if (node == null || !node.mayHaveChangedTree()) {
             return Optional.empty();

@@ -10,25 +10,21 @@ import java.util.Optional;
  * existing data on disk with an incoming file.
  */
 public final class SimDisk {
-    /**
-     * The speeds of a node's hashing and disk.
-     *
-     * @param digestBytesPerSecond the SHA-256 throughput
-     * @param storeBytesPerSecond the write throughput
-     * @param finishNanos the time to sync and rename a complete file
-     */
-    public record Rates(long digestBytesPerSecond, long storeBytesPerSecond, long finishNanos) {}
-
-    private static final double SECOND_NANOS = 1e9;
     /** The time to look for an existing copy and to create a new file. */
-    private static final long OPEN_NANOS = 1_000_000;
+    static final long OPEN_NANOS = 1_000_000;
+    /** The time to sync and rename a complete file. */
+    static final long FINISH_NANOS = 5_000_000;
+    /** The SHA-256 throughput. */
+    private static final long DIGEST_BYTES_PER_SECOND = 1_500_000_000;
 
-    private final Rates rates;
+    private static final long WRITE_BYTES_PER_SECOND = 800_000_000;
+    private static final double SECOND_NANOS = 1e9;
+
     // The times at which the three queues become empty.
     private long digestIdleAtNanos;
     private long writeIdleAtNanos;
     private long compareIdleAtNanos;
-    private long compareBytesPerSecond;
+    private long compareBytesPerSecond = DIGEST_BYTES_PER_SECOND;
     private long freeBytes = Long.MAX_VALUE;
     private double corruptChance;
     private boolean keepsNothing;
@@ -42,11 +38,6 @@ public final class SimDisk {
      * @param finished whether a complete file with the same name and size exists; its content may differ
      */
     public record Leftover(BitSet chunks, boolean finished) {}
-
-    SimDisk(Rates rates) {
-        this.rates = rates;
-        this.compareBytesPerSecond = rates.digestBytesPerSecond();
-    }
 
     /** Sets the free disk space in bytes. Writes beyond it fail. */
     public void setFreeBytes(long bytes) {
@@ -97,7 +88,7 @@ public final class SimDisk {
 
     /** Queues bytes for hashing, and returns the nanoseconds until they are hashed. */
     long queueDigest(long now, long bytes) {
-        digestIdleAtNanos = Math.max(now, digestIdleAtNanos) + nanos(bytes, rates.digestBytesPerSecond());
+        digestIdleAtNanos = Math.max(now, digestIdleAtNanos) + nanos(bytes, DIGEST_BYTES_PER_SECOND);
         return digestIdleAtNanos - now;
     }
 
@@ -109,7 +100,7 @@ public final class SimDisk {
 
     /** Queues a write, and returns the nanoseconds until it completes or fails. */
     long queueWrite(long now, long bytes) {
-        writeIdleAtNanos = Math.max(now, writeIdleAtNanos) + nanos(bytes, rates.storeBytesPerSecond());
+        writeIdleAtNanos = Math.max(now, writeIdleAtNanos) + nanos(bytes, WRITE_BYTES_PER_SECOND);
         return writeIdleAtNanos - now;
     }
 
@@ -120,14 +111,6 @@ public final class SimDisk {
         }
         freeBytes -= bytes;
         return true;
-    }
-
-    long openNanos() {
-        return OPEN_NANOS;
-    }
-
-    long finishNanos() {
-        return rates.finishNanos();
     }
 
     private static long nanos(long bytes, long bytesPerSecond) {

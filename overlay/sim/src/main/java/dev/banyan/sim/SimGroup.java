@@ -2,18 +2,10 @@ package dev.banyan.sim;
 
 import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
-import dev.banyan.overlay.engine.live.core.SlowPolicy;
-import dev.banyan.overlay.engine.live.core.StartAt;
-import dev.banyan.overlay.engine.live.core.StreamId;
-import dev.banyan.overlay.engine.state.core.StateMessage;
-import dev.banyan.overlay.engine.state.core.Value;
 import dev.banyan.overlay.group.seed.core.RememberedNetwork;
 import dev.banyan.tree.attach.AttachSettings;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.member.BuilderCore;
-import dev.banyan.tree.member.BuilderSettings;
-import dev.banyan.tree.nice.Nice;
-import dev.banyan.tree.nice.NiceSettings;
 import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.Member;
@@ -39,36 +31,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * A simulated group. Its nodes join, leave and fail on a simulated network, and the invariants are checked after every
  * event. One run is determined by its settings, its random seed and the scenario's calls.
+ *
+ * <p>Its nodes build the tree and transfer files. A subclass adds other workloads through {@link #newApplication}.
  */
-public final class SimGroup {
+public class SimGroup {
     /** Creates a node's tree builder, which must implement the protocol that the group's settings name. */
     @FunctionalInterface
     public interface BuilderFactory {
         /** Creates a new builder for a node. */
         TreeProtocol create(Member self, RandomGenerator random);
-
-        /** Returns a factory for the protocol that the settings select. */
-        static BuilderFactory of(BuilderSettings settings) {
-            return settings::create;
-        }
-
-        /** Returns a factory for builders that run the {@link Nice} clustering protocol. */
-        static BuilderFactory nice(NiceSettings settings) {
-            return (self, random) -> new Nice(self.id(), settings, random);
-        }
     }
+
+    /** The time from a crash until the simulated membership service ({@link SimMembership}) removes the node. */
+    private static final Duration MEMBERSHIP_DELAY = Duration.ofSeconds(10);
+    /** The interval at which {@link SimMembership} is polled for changes to send to the core nodes. */
+    private static final Duration CONTACTS_EVERY = Duration.ofSeconds(2);
 
     private static final int CONTACT_REDRAW_ROUNDS = 10;
 
-    private final SimGroupSettings settings;
+    final SimGroupSettings settings;
+    final WireSizes sizes;
+    final RootHeartbeatWave rootHeartbeats;
     private final BuilderFactory builders;
     private final Simulation simulation;
     private final SimMembership membership;
     private final CycleInvariant cycleInvariant;
-    private final MessageBoundaries messageBoundaries = new MessageBoundaries();
-    private final ReceiptLedger receipts = new ReceiptLedger(this);
-    private final SimOrigin origin;
-    private final SimNode.SharedContext sharedContext;
     private final List<@Nullable SimNode> nodes = new ArrayList<>();
     private final List<SimNode.Observer> observers = new ArrayList<>();
     /** The node indices by incarnation, which is unique within the group. Faster than parsing a node's ID. */
@@ -79,7 +66,6 @@ public final class SimGroup {
     /** The indices of the core nodes; empty if all nodes are core nodes. */
     private List<Integer> cores = List.of();
 
-    private SimValues valueWatcher = SimValues.IGNORED;
     private SimTraffic trafficWatcher = SimTraffic.IGNORED;
     private IntFunction<Site> siteByIndex = _ -> Site.NONE;
     private IntPredicate metered = _ -> false;
@@ -93,21 +79,14 @@ public final class SimGroup {
         this.settings = settings;
         this.builders = builders;
         this.simulation = new Simulation(seed, settings.network(), delay, SimWire.CATEGORIES);
-        this.origin = new SimOrigin(simulation::nowNanos);
-        this.sharedContext = new SimNode.SharedContext(
-                this::onTreeEvent,
-                simulation::isCalm,
-                new RootHeartbeatWave(this, settings.attach(), sizes),
-                this::indexOf,
-                starting -> starting.newLive(messageBoundaries, receipts),
-                sizes,
-                origin,
-                () -> valueWatcher,
-                () -> trafficWatcher);
+        this.sizes = sizes;
+        this.rootHeartbeats = new RootHeartbeatWave(this, settings.attach(), sizes);
         this.membership = new SimMembership(new SplittableRandom(seed ^ 0x6d656d62L));
         simulation.addInvariant(new FanOutInvariant(this, settings.attach().outboundSlots()));
-        simulation.addInvariant(new TransferBoundInvariant(this));
-        simulation.addInvariant(new DeliveryInvariant());
+        simulation.addInvariant((_, changed) -> {
+            SimNode node = nodeAt(changed);
+            return node == null ? Optional.empty() : node.transfers().windowViolation();
+        });
         this.cycleInvariant = new CycleInvariant(this);
         simulation.addInvariant(cycleInvariant);
         scheduleContactRefresh();
@@ -179,16 +158,20 @@ public final class SimGroup {
                 self,
                 new BuilderCore(settings.builder().protocol(), builders.create(self, random)),
                 new Attachment(self, settings.attach(), random, () -> !firewalled),
-                settings,
                 bootstrap(id, index, firewalled),
                 random,
-                sharedContext);
+                this);
         while (nodes.size() <= index) {
             nodes.add(null);
         }
         nodes.set(index, node);
         simulation.restart(index, node);
         return id;
+    }
+
+    /** Creates the application of a node that is being constructed. */
+    SimApplication newApplication(SimNode node) {
+        return new SimApplication(node);
     }
 
     private SimNode.Bootstrap bootstrap(NodeId id, int index, boolean firewalled) {
@@ -215,15 +198,15 @@ public final class SimGroup {
     }
 
     /**
-     * Kills a node without letting it send leave messages. The membership service removes it after the configured
-     * delay.
+     * Kills a node without letting it send leave messages. The membership service removes it after
+     * {@link #MEMBERSHIP_DELAY}.
      */
     public void crash(int index) {
         node(index).ifPresent(node -> {
             simulation.crash(index);
             nodes.set(index, null);
             simulation.at(
-                    simulation.nowNanos() + settings.membershipDelay().toNanos(),
+                    simulation.nowNanos() + MEMBERSHIP_DELAY.toNanos(),
                     "membership drops " + node.id(),
                     () -> membership.remove(node.id()));
         });
@@ -247,39 +230,13 @@ public final class SimGroup {
         return source.transfers().nextId();
     }
 
-    /** Like {@link #send(int, long, int, int)}, but for piped content, which is sent while it is being produced. */
-    public TransferId send(int index, SimProducer producer, int chunkBytes, int stripes) {
-        SimNode source = running(index);
-        simulation.command(index, new SimNode.SendStream(producer, chunkBytes, stripes));
-        return source.transfers().nextId();
-    }
-
-    /** Sets a node's {@code banyan.bulk.cross-site-limit}. */
-    public void limitCrossSite(int index, long bitsPerSecond) {
-        simulation.command(index, new SimNode.LimitCrossSite(bitsPerSecond));
-    }
-
-    /** Makes a node write its own value in a table of the shared state. An empty value removes the node's value. */
-    public void put(int index, String table, Optional<Value> value) {
-        simulation.command(index, new SimNode.PutValue(table, value));
-    }
-
-    /** Makes a node send a query to all running members. */
-    public void ask(int index, long id, Duration timeout) {
-        StateMessage.Asked question =
-                new StateMessage.Asked(id, "any", new Value(new byte[] {1}), timeout.toMillis(), List.of());
-        List<String> members = alive().stream().map(node -> node.id().name()).toList();
-        simulation.command(index, new SimNode.Ask(question, members));
-    }
-
-    /** Sets the observer of changes to the tables that the members replicate. */
-    public void watchValues(SimValues watcher) {
-        valueWatcher = watcher;
-    }
-
     /** Sets the observer of the transfer traffic that members receive. */
     public void watchTraffic(SimTraffic watcher) {
         trafficWatcher = watcher;
+    }
+
+    SimTraffic trafficWatcher() {
+        return trafficWatcher;
     }
 
     /** Sets the site of each node that starts from now on, by index. */
@@ -297,62 +254,6 @@ public final class SimGroup {
         networkReachability = reachability;
     }
 
-    /** Returns the simulated server outside the group from which members download content. */
-    public SimOrigin origin() {
-        return origin;
-    }
-
-    /** Makes a client of the node request content from the origin. */
-    public void requestContent(int index, String key) {
-        simulation.command(index, new SimNode.WantContent(key, false));
-    }
-
-    /** Makes the node obtain content from the origin and send it to all members. */
-    public void preload(int index, String key) {
-        simulation.command(index, new SimNode.WantContent(key, true));
-    }
-
-    /** Makes a node open a publisher, and returns its stream. {@code number} counts the node's publishers from 1. */
-    public StreamId openPublisher(int index, String topic, int number) {
-        StreamId stream = new StreamId(topic, running(index).id(), number);
-        simulation.command(index, new SimLive.Command.Open(stream));
-        return stream;
-    }
-
-    /** Publishes messages of {@code bytes} each, unless the publisher's node is no longer running. */
-    public void publish(StreamId stream, int messages, int bytes, boolean receipts) {
-        node(stream.publisher())
-                .ifPresent(node -> simulation.command(
-                        SimNames.index(node.id()), new SimLive.Command.Publish(stream, messages, bytes, receipts)));
-    }
-
-    /** Ends a stream. Has no effect if the publisher's node is no longer running. */
-    public void closePublisher(StreamId stream) {
-        node(stream.publisher())
-                .ifPresent(node -> simulation.command(SimNames.index(node.id()), new SimLive.Command.Close(stream)));
-    }
-
-    /** The number of messages published on a stream so far, including those that flow control still holds back. */
-    public long publishedCount(StreamId stream) {
-        return messageBoundaries.count(stream);
-    }
-
-    /** Makes a node subscribe to a topic or pattern. {@code number} distinguishes the node's subscriptions. */
-    public void subscribe(int index, long number, String topic, StartAt start, SlowPolicy policy) {
-        receipts.subscribed(index, topic);
-        simulation.command(index, new SimLive.Command.Subscribe(number, topic, start, policy));
-    }
-
-    /** Sets the rate at which a subscriber consumes: 0 pauses it; {@link Long#MAX_VALUE}, the default, is unlimited. */
-    public void setConsumeRate(int index, long number, long bytesPerSecond) {
-        simulation.command(index, new SimLive.Command.Pace(number, bytesPerSecond));
-    }
-
-    /** Ends a subscription. */
-    public void unsubscribe(int index, long number) {
-        simulation.command(index, new SimLive.Command.Unsubscribe(number));
-    }
-
     /** Asks a node to leave gracefully. */
     public void leave(int index) {
         node(index).ifPresent(node -> {
@@ -361,7 +262,7 @@ public final class SimGroup {
         });
     }
 
-    private void onTreeEvent(long now, NodeId node, TreeEvent event) {
+    void onTreeEvent(long now, NodeId node, TreeEvent event) {
         if (event instanceof TreeEvent.Left) {
             int index = SimNames.index(node);
             simulation.at(now + 1, node + " has left", () -> {
@@ -377,12 +278,13 @@ public final class SimGroup {
         observers.forEach(o -> o.changed(now, node, event));
     }
 
-    private int indexOf(NodeId id) {
+    /** Returns the index of a current or former node. */
+    int indexOf(NodeId id) {
         return indexByIncarnation[(int) id.incarnation()];
     }
 
     private void scheduleContactRefresh() {
-        simulation.at(simulation.nowNanos() + settings.contactsEvery().toNanos(), "contacts refresh", () -> {
+        simulation.at(simulation.nowNanos() + CONTACTS_EVERY.toNanos(), "contacts refresh", () -> {
             if (takeContactsDue()) {
                 sendContacts();
             }
@@ -412,7 +314,7 @@ public final class SimGroup {
         return Optional.ofNullable(nodeAt(index));
     }
 
-    private SimNode running(int index) {
+    SimNode running(int index) {
         return node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
     }
 

@@ -12,7 +12,6 @@ import dev.banyan.tree.config.Section;
 import dev.banyan.tree.member.BuilderSettings;
 import dev.banyan.tree.nice.NiceSettings;
 import dev.banyan.tree.sim.SimSettings;
-import java.time.Duration;
 
 /**
  * The settings that all nodes of a simulated group have in common.
@@ -20,9 +19,6 @@ import java.time.Duration;
  * @param fanOut the maximum number of children of a member, not counting its outbound and NAT slots
  * @param builder selects and configures the tree builder
  * @param group the settings of the protocol state machines that the nodes run
- * @param membershipDelay the time from a crash until the simulated membership service ({@link SimMembership}) removes
- *     the node
- * @param contactsEvery the interval at which {@link SimMembership} is polled for changes to send to the core nodes
  */
 public record SimGroupSettings(
         int fanOut,
@@ -30,16 +26,9 @@ public record SimGroupSettings(
         BuilderSettings builder,
         LivenessSettings liveness,
         GroupCore.Settings group,
-        SimTransfers.Settings transfers,
-        SimSettings network,
-        Duration membershipDelay,
-        Duration contactsEvery) {
+        SimSettings network) {
     /** Corresponds to {@code banyan.link.control-frame-limit}. */
     private static final int STATE_MESSAGE_BYTES = 64 * 1024;
-
-    private static final Duration MEMBERSHIP_DELAY = Duration.ofSeconds(10);
-    private static final Duration CONTACTS_EVERY = Duration.ofSeconds(2);
-    private static final SimDisk.Rates DISK_RATES = new SimDisk.Rates(1_500_000_000L, 800_000_000L, 5_000_000L);
 
     /** Returns the settings of the NICE tree builder. */
     public NiceSettings nice() {
@@ -72,10 +61,7 @@ public record SimGroupSettings(
                 BuilderSettings.from(tree),
                 LivenessSettings.from(banyan.section("link").section("liveness")),
                 group,
-                new SimTransfers.Settings(DISK_RATES, network.linkBuffers().lowWaterBytes()),
-                network,
-                MEMBERSHIP_DELAY,
-                CONTACTS_EVERY);
+                network);
     }
 
     /**

@@ -1,11 +1,7 @@
 package dev.banyan.sim;
 
 import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.engine.live.core.StreamHost;
-import dev.banyan.overlay.engine.state.core.StateMessage;
-import dev.banyan.overlay.engine.state.core.Value;
 import dev.banyan.overlay.group.core.GroupCore;
-import dev.banyan.overlay.net.link.LivenessSettings;
 import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.attach.Attachment;
@@ -20,13 +16,7 @@ import dev.banyan.tree.sim.SimEffect;
 import dev.banyan.tree.sim.SimEvent;
 import dev.banyan.tree.sim.SimProcess;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,40 +32,13 @@ public final class SimNode implements SimProcess {
         void changed(long nowNanos, NodeId node, TreeEvent event);
     }
 
-    // The commands that a test or scenario gives to a node. Each is documented at the SimGroup method that sends it.
+    /** The command of {@link SimGroup#send}. */
     record SendFile(long fileBytes, int chunkBytes, int stripes, RecipientSet recipients) {}
 
-    record LimitCrossSite(long bitsPerSecond) {}
-
-    record SendStream(SimProducer producer, int chunkBytes, int stripes) {}
-
-    record Ask(StateMessage.Asked question, List<String> members) {}
-
-    record PutValue(String table, Optional<Value> value) {}
-
-    record WantContent(String key, boolean forAll) {}
-
-    /**
-     * The collaborators that all nodes of a group share.
-     *
-     * @param calm whether the network is free of faults and limits, so that routine pings and heartbeats need not be simulated
-     * @param indexOf maps the id of any current or former node to its index
-     * @param liveFactory creates the live streams of a node that publishes, subscribes or forwards messages
-     */
-    record SharedContext(
-            Observer observer,
-            BooleanSupplier calm,
-            RootHeartbeatWave rootHeartbeats,
-            ToIntFunction<NodeId> indexOf,
-            Function<SimNode, SimLive> liveFactory,
-            WireSizes sizes,
-            SimOrigin origin,
-            Supplier<SimValues> values,
-            Supplier<SimTraffic> traffic) {}
-
-    private final SimShell shell;
-    private final SimTree tree;
-    private final SimLinks links;
+    final SimShell shell;
+    final SimTree tree;
+    final SimLinks links;
+    final SimApplication application;
     private final SimTransfers transfers;
     private final GroupCore group;
     private final List<NodeId> initialContacts;
@@ -85,14 +48,12 @@ public final class SimNode implements SimProcess {
     /** Null if the node accepts all connections. */
     private final @Nullable SimFirewall firewall;
 
-    private final SharedContext shared;
+    private final SimGroup world;
     /** The parent through which this node follows a {@link RootHeartbeatStream}; null if root heartbeats arrive as messages. */
     private @Nullable SimNode heartbeatParent;
 
     private long lastPositionVersion;
     private boolean mayHaveChangedTree;
-    /** Created on first use, so that large groups without live streams have no overhead. */
-    private @Nullable SimLive live;
 
     /**
      * The information with which a node finds its group.
@@ -109,65 +70,26 @@ public final class SimNode implements SimProcess {
             Member self,
             BuilderCore builder,
             Attachment attachment,
-            SimGroupSettings settings,
             Bootstrap bootstrap,
             RandomGenerator random,
-            SharedContext shared) {
+            SimGroup world) {
         this.initialContacts = List.copyOf(bootstrap.cluster());
         this.firewall = bootstrap.firewall().orElse(null);
-        this.shared = shared;
-        this.shell = new SimShell(self.id(), shared.sizes());
-        LivenessSettings liveness = settings.liveness();
-        this.links = new SimLinks(shell, liveness, shared.calm());
-        this.tree = new SimTree(
-                shell,
-                this,
-                builder,
-                links,
-                shared.rootHeartbeats(),
-                shared.indexOf(),
-                settings.network().linkBuffers().lowWaterBytes());
+        this.world = world;
+        this.shell = new SimShell(self.id(), world.sizes);
+        this.links = new SimLinks(shell, world.settings.liveness(), world.simulation()::isCalm);
+        this.tree = new SimTree(this, builder, world);
+        this.application = world.newApplication(this);
         this.group = new GroupCore(
-                self, attachment, settings.group(), new GroupCore.Host(tree, () -> tree, tree, this::newLive));
-        this.transfers = new SimTransfers(shell, group, links, settings, random, shared.origin(), shared.traffic());
+                self,
+                attachment,
+                world.settings.group(),
+                new GroupCore.Host(tree, () -> tree, application, application::newStreamHost));
+        this.transfers = new SimTransfers(this, random, world);
         this.seeds = bootstrap
                 .seeds()
                 .map(setup -> new SimSeeds(shell, setup, random, group))
                 .orElse(null);
-    }
-
-    /** Creates and stores {@link #live}, when the {@link GroupCore} first needs it. */
-    private StreamHost newLive() {
-        SimLive created = shared.liveFactory().apply(this);
-        live = created;
-        return created.host();
-    }
-
-    /** Returns the node's live streams, and creates them on the first call. */
-    public SimLive live() {
-        group.streams(shell.now());
-        return Objects.requireNonNull(live, "set when the streams are created");
-    }
-
-    /** Closes the leaving node's publishers, if any, once their waiting messages have been written to the logs. */
-    void closePublishers() {
-        if (live != null) {
-            live.leave();
-        }
-    }
-
-    /** Describes a violation of the guarantees of the node's live streams; empty if there is none. */
-    Optional<String> streamViolation() {
-        return live == null ? Optional.empty() : live.violation();
-    }
-
-    /** Only constructs the live streams, for {@link SharedContext#liveFactory}. Other callers use {@link #live()}. */
-    SimLive newLive(MessageBoundaries boundaries, ReceiptLedger receipts) {
-        return new SimLive(shell, group, tree, links, boundaries, receipts);
-    }
-
-    boolean isReadyFor(String topic) {
-        return live != null && live.isReadyFor(topic);
     }
 
     /** The node's ID, which changes with each restart. */
@@ -221,10 +143,6 @@ public final class SimNode implements SimProcess {
         return transfers;
     }
 
-    SimValues values() {
-        return shared.values().get();
-    }
-
     void contactsChanged(List<NodeId> oldestFirst) {
         if (seeds != null) {
             seeds.contactsChanged(oldestFirst);
@@ -235,7 +153,7 @@ public final class SimNode implements SimProcess {
         if (seeds != null) {
             seeds.treeChanged(event);
         }
-        shared.observer().changed(shell.now(), shell.id, event);
+        world.onTreeEvent(shell.now(), shell.id, event);
     }
 
     @Override
@@ -258,7 +176,7 @@ public final class SimNode implements SimProcess {
         mayHaveChangedTree = version != lastPositionVersion;
         lastPositionVersion = version;
         if (mayHaveChangedTree && heartbeatParent != null && attachment().heartbeatStream() == null) {
-            shared.rootHeartbeats().stopFollowing(this);
+            world.rootHeartbeats.stopFollowing(this);
         }
         List<SimEffect> effects = shell.takeEffects();
         if (firewall != null) {
@@ -328,7 +246,7 @@ public final class SimNode implements SimProcess {
     @Override
     public void beforeDisturbance(long nowNanos) {
         links.resumePings(nowNanos);
-        shared.rootHeartbeats().stopFollowing(this);
+        world.rootHeartbeats.stopFollowing(this);
     }
 
     private void start() {
@@ -382,21 +300,19 @@ public final class SimNode implements SimProcess {
         } else if (event.message() instanceof TreeMessage message) {
             group.received(shell.now(), treeLinkNumber, message);
         } else if (event.message() instanceof SimWire.Coordination coordination) {
-            shared.traffic().get().messageArrived(shell.id, coordination.message());
+            world.trafficWatcher().messageArrived(shell.id, coordination.message());
             group.received(shell.now(), treeLinkNumber, coordination.message());
         } else if (event.message() instanceof SimWire.State state) {
             group.received(shell.now(), treeLinkNumber, state.message());
         } else {
-            live().received(treeLinkNumber, (SimWire) event.message());
+            application.received(treeLinkNumber, (SimWire) event.message());
         }
     }
 
     private void linkDrained(SimEvent.LinkDrained event) {
         tree.drained(event.link(), event.unsentBytes());
         transfers.drained(event.link(), event.unsentBytes());
-        if (live != null) {
-            live.drained(event.link(), event.unsentBytes());
-        }
+        application.drained(event.link(), event.unsentBytes());
     }
 
     private void execute(SimEvent.Command event) {
@@ -406,18 +322,7 @@ public final class SimNode implements SimProcess {
             case Input.Received received -> group.mailReceived(shell.now(), received.from(), received.message());
             case SendFile file ->
                 transfers.send(file.fileBytes(), file.chunkBytes(), file.stripes(), file.recipients());
-            case LimitCrossSite limit -> group.setCrossSiteLimit(shell.now(), limit.bitsPerSecond());
-            case SendStream stream -> transfers.send(stream.producer(), stream.chunkBytes(), stream.stripes());
-            case PutValue put -> {
-                long millis = TimeUnit.NANOSECONDS.toMillis(shell.now());
-                group.put(shell.now(), put.table(), millis, put.value()).ifPresent(why -> {
-                    throw new IllegalStateException(why);
-                });
-            }
-            case Ask ask -> group.ask(shell.now(), ask.question(), ask.members());
-            case WantContent content -> transfers.fetches().clientRequested(content.key(), content.forAll());
-            case SimLive.Command command -> live().handleCommand(command);
-            default -> throw new IllegalArgumentException("unknown command " + event.command());
+            default -> application.execute(event.command());
         }
     }
 }

@@ -60,7 +60,7 @@ public final class SimSites implements SimTraffic {
     }
 
     /** The one-way delay: 0.2 ms inside a site, 0.5 ms between the zones of a region, and 20 ms between regions. */
-    private long oneWayNanos(int from, int to) {
+    public long oneWayNanos(int from, int to) {
         int one = siteOfMember[from];
         int other = siteOfMember[to];
         return one == other
@@ -140,14 +140,11 @@ public final class SimSites implements SimTraffic {
                         .isPresent();
     }
 
-    /** Returns an empty group that uses these sites and their delays, and reports its traffic to this object. */
-    public SimGroup newGroup(long seed, SimGroupSettings settings, WireSizes sizes, long uplinkBitsPerSecond) {
-        SimGroup group =
-                new SimGroup(seed, settings, this::oneWayNanos, SimGroup.BuilderFactory.of(settings.builder()), sizes);
+    /** Places the members of an empty group in these sites, limits their uplinks, and counts their traffic. */
+    public void applyTo(SimGroup group, long uplinkBitsPerSecond) {
         group.watchTraffic(this);
         group.setSites(this::siteOf);
         IntStream.range(0, siteOfMember.length)
                 .forEach(member -> group.simulation().limitUplink(member, uplinkBitsPerSecond));
-        return group;
     }
 }

@@ -123,7 +123,7 @@ public final class SimTransfer implements SimLinks.Owner {
             diskChecked = true;
             shell.after(0, () -> execute(core.tick(shell.now())));
         } else {
-            shell.after(disk.openNanos(), () -> opened(inlineContent));
+            shell.after(SimDisk.OPEN_NANOS, () -> opened(inlineContent));
         }
     }
 
@@ -233,10 +233,6 @@ public final class SimTransfer implements SimLinks.Owner {
             wakeNanos = core.nextWakeNanos();
         }
         return wakeNanos;
-    }
-
-    void setPlannedParents(List<Optional<NodeId>> parents) {
-        execute(core.setPlannedParents(shell.now(), parents));
     }
 
     void callCore(TransferCore.Call call) {
@@ -544,7 +540,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 throw new IllegalStateException("the file is finished with " + inFile.cardinality() + " of "
                         + core.header().chunkCount() + " chunks");
             }
-            shell.after(disk.finishNanos(), () -> {
+            shell.after(SimDisk.FINISH_NANOS, () -> {
                 finishedNanos = shell.now();
                 execute(core.finished(shell.now()));
             });

@@ -5,9 +5,9 @@ import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
-import dev.banyan.overlay.engine.bulk.transfer.HookRun;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
@@ -19,20 +19,10 @@ import dev.banyan.tree.sim.SimEffect;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** The file transfers of a simulated node. Dispatches the events of bulk links to each {@link SimTransfer}. */
 public final class SimTransfers {
-    /**
-     * The settings that all nodes share.
-     *
-     * @param lowWaterBytes the chunks in a simulated send buffer are reported as sent once the buffer has drained to
-     *     this many bytes
-     */
-    public record Settings(SimDisk.Rates disk, long lowWaterBytes) {}
-
     private record Dial(TransferId id, NodeId peer) {}
 
     /** The virtual time that the root takes to compute a transfer's plan. */
@@ -41,52 +31,26 @@ public final class SimTransfers {
     private final SimShell shell;
     private final GroupCore group;
     private final SimLinks links;
-    private final Settings settings;
+    private final SimApplication application;
+    private final SimGroup world;
     private final RandomGenerator random;
-    private final SimDisk disk;
+    private final SimDisk disk = new SimDisk();
     private final TreeMap<TransferId, SimTransfer> transfers = new TreeMap<>();
     private final TreeMap<Long, Dial> dials = new TreeMap<>();
-    private final SimFetches fetches;
-    private final Supplier<SimTraffic> traffic;
-    private final int inlineBytesMax;
     private int sendCount;
-    private @Nullable Hook hook;
 
-    /** A simulated hook (a command that runs after a file has arrived), with its duration and result. */
-    private record Hook(long nanos, HookRun result) {}
-
-    SimTransfers(
-            SimShell shell,
-            GroupCore group,
-            SimLinks links,
-            SimGroupSettings settings,
-            RandomGenerator random,
-            SimOrigin origin,
-            Supplier<SimTraffic> traffic) {
-        this.traffic = traffic;
-        this.shell = shell;
-        this.group = group;
-        this.links = links;
-        this.settings = settings.transfers();
+    SimTransfers(SimNode node, RandomGenerator random, SimGroup world) {
+        this.shell = node.shell;
+        this.group = node.group();
+        this.links = node.links;
+        this.application = node.application;
+        this.world = world;
         this.random = random;
-        this.disk = new SimDisk(this.settings.disk());
-        this.inlineBytesMax = settings.group().coordinator().inlineMax();
-        this.fetches = new SimFetches(shell, origin, this);
     }
 
     /** Returns the node's disk, for injecting faults. */
     public SimDisk disk() {
         return disk;
-    }
-
-    /** Makes the node run a hook, with this duration and result, for each file that it completes from now on. */
-    public void setHook(long nanos, HookRun result) {
-        hook = new Hook(nanos, result);
-    }
-
-    /** Returns the node's cache, and its downloads from the origin server. */
-    public SimFetches fetches() {
-        return fetches;
     }
 
     /** Returns this node's state of a transfer, even after the transfer has ended. */
@@ -126,39 +90,18 @@ public final class SimTransfers {
 
     /** Starts sending a file. */
     void send(long fileBytes, int chunkBytes, int stripes, RecipientSet recipients) {
-        TransferId id = allocateId();
-        TransferHeader header = new TransferHeader(
-                id,
-                shell.id,
-                "file-" + sendCount,
-                fileBytes,
-                FileMetadata.UNKNOWN,
-                chunkBytes,
-                stripes,
-                recipients,
-                TransferKind.File.UNORDERED);
-        Optional<InlineContent> content = fileBytes > 0 && fileBytes <= inlineBytesMax
+        TransferHeader header = newHeader(fileBytes, chunkBytes, stripes, recipients, TransferKind.File.UNORDERED);
+        Optional<InlineContent> content = fileBytes > 0
+                        && fileBytes <= world.settings.group().coordinator().inlineMax()
                 ? Optional.of(new InlineContent(new byte[(int) fileBytes]))
                 : Optional.empty();
         callCoordinator((coordinator, now) -> coordinator.send(now, header, 0, content));
     }
 
-    /** Starts sending data that is still being produced, as if it were read from a pipe. */
-    void send(SimProducer producer, int chunkBytes, int stripes) {
+    TransferHeader newHeader(long bytes, int chunkBytes, int stripes, RecipientSet recipients, TransferKind kind) {
         TransferId id = allocateId();
-        TransferHeader header = new TransferHeader(
-                id,
-                shell.id,
-                "file-" + sendCount,
-                producer.bytesMax(),
-                FileMetadata.UNKNOWN,
-                chunkBytes,
-                stripes,
-                RecipientSet.ALL,
-                new TransferKind.Piped(producer.bytesMax(), 0));
-        callCoordinator((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
-        // Deferred, because the transfer exists only once the effects of the call above have been executed.
-        shell.after(0, () -> transfer(id).ifPresent(transfer -> producer.feed(transfer, shell)));
+        return new TransferHeader(
+                id, shell.id, "file-" + sendCount, bytes, FileMetadata.UNKNOWN, chunkBytes, stripes, recipients, kind);
     }
 
     void callCoordinator(TransferCoordinator.Call call) {
@@ -247,7 +190,7 @@ public final class SimTransfers {
     }
 
     void chunkReceived(NodeId peer, int bytes) {
-        traffic.get().chunkArrived(peer, shell.id, bytes);
+        world.trafficWatcher().chunkArrived(peer, shell.id, bytes);
     }
 
     void linkOpened(TransferHeader header, NodeId peer) {
@@ -259,49 +202,48 @@ public final class SimTransfers {
     }
 
     void localStateChanged(TransferHeader header, MemberState state) {
-        Hook currentHook = hook;
-        if (currentHook != null && state instanceof MemberState.Verified) {
-            reportHook(header.id(), HookRun.IN_PROGRESS);
-            shell.after(currentHook.nanos(), () -> reportHook(header.id(), currentHook.result()));
-            return;
-        }
-        callCoordinator((coordinator, now) -> coordinator.localStateChanged(now, header.id(), state));
-        if (state instanceof MemberState.Verified && !header.source().equals(shell.id)) {
-            header.kind().cacheKey().ifPresent(_ -> fetches.onContentComplete(header));
-        }
-    }
-
-    private void reportHook(TransferId id, HookRun run) {
-        callCoordinator((coordinator, now) ->
-                coordinator.localStateChanged(now, id, new MemberState.Verified(Optional.of(run))));
+        application.transferProgressed(header, state);
     }
 
     // ---- actions that the GroupCore requests
 
-    void start(CoordinatorEffect.Start effect) {
-        effect.header().kind().cacheKey().ifPresent(_ -> fetches.onTransferStarted(effect.header()));
+    void execute(CoordinatorEffect.HostEffect effect) {
+        switch (effect) {
+            case CoordinatorEffect.Start start -> start(start);
+            case CoordinatorEffect.End end -> defer(end.id(), transfer -> transfer.cancel(end.reason()));
+            case CoordinatorEffect.CloseBulkLinks close -> closeBulkLinks(close);
+            case CoordinatorEffect.MakePlan plan -> makePlan(plan);
+            case CoordinatorEffect.SetPlannedParents planned ->
+                callCore(planned.id(), (core, now) -> core.setPlannedParents(now, planned.parents()));
+            case CoordinatorEffect.SetCrossSiteLimit limit ->
+                callCore(limit.id(), (core, now) -> core.setCrossSiteLimit(now, limit.bitsPerSecond()));
+            case CoordinatorEffect.SlotGranted granted ->
+                callCore(granted.id(), (core, now) -> core.slotGranted(now, granted.inbound(), granted.slot()));
+            case CoordinatorEffect.ResultsChanged _, CoordinatorEffect.Queued _, CoordinatorEffect.Refused _ -> {
+                // Ignored; scenarios poll the outcome.
+            }
+            case CoordinatorEffect.SetSendLimit _ -> {
+                // Ignored, because simulated links do not enforce the rate limit of a transfer.
+            }
+            case CoordinatorEffect.VerifySignature _,
+                    CoordinatorEffect.FetchOrigin _,
+                    CoordinatorEffect.SearchCache _ -> {}
+        }
+    }
+
+    private void start(CoordinatorEffect.Start effect) {
         SimTransfer transfer = new SimTransfer(
                 shell,
                 links,
                 disk,
-                leftover(effect.header()),
+                application.existingData(effect.header()),
                 random,
                 group.newTransfer(effect),
                 effect.learntFrom().isEmpty(),
-                settings.lowWaterBytes(),
+                world.settings.network().linkBuffers().lowWaterBytes(),
                 this);
         transfers.put(effect.header().id(), transfer);
         transfer.begin(effect.content().isPresent());
-    }
-
-    /**
-     * Returns the chunks that this node already has. Content from the origin is in the cache; other files are on the disk.
-     */
-    private SimDisk.Leftover leftover(TransferHeader header) {
-        return header.kind()
-                .cacheKey()
-                .map(key -> new SimDisk.Leftover(fetches.chunksOf(key), false))
-                .orElseGet(disk::leftover);
     }
 
     void openBulkLink(TransferId id, NodeId peer) {
@@ -310,7 +252,7 @@ public final class SimTransfers {
         shell.dial(link, SimNames.index(peer), new SimWire.Hello(shell.id, peer, new LinkKind.Bulk(id.toString())));
     }
 
-    void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
+    private void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
         dials.entrySet().removeIf(dial -> {
             boolean unwanted = dial.getValue().equals(new Dial(effect.id(), effect.peer()));
             if (unwanted) {
@@ -318,41 +260,18 @@ public final class SimTransfers {
             }
             return unwanted;
         });
-        SimTransfer transfer = transfers.get(effect.id());
-        if (transfer != null) {
-            shell.after(0, () -> transfer.closeLinksTo(effect.peer(), "no longer a neighbour"));
-        }
+        defer(effect.id(), transfer -> transfer.closeLinksTo(effect.peer(), "no longer a neighbour"));
     }
 
-    void makePlan(CoordinatorEffect.MakePlan effect) {
+    private void makePlan(CoordinatorEffect.MakePlan effect) {
         effect.job().run();
         shell.after(
                 PLANNING_NANOS,
                 () -> callCoordinator((coordinator, now) -> coordinator.planMade(now, effect.id(), effect.job())));
     }
 
-    void setPlannedParents(CoordinatorEffect.SetPlannedParents effect) {
-        defer(effect.id(), transfer -> transfer.setPlannedParents(effect.parents()));
-    }
-
-    void setCrossSiteLimit(CoordinatorEffect.SetCrossSiteLimit effect) {
-        defer(
-                effect.id(),
-                transfer -> transfer.callCore((core, now) -> core.setCrossSiteLimit(now, effect.bitsPerSecond())));
-    }
-
-    void slotGranted(CoordinatorEffect.SlotGranted effect) {
-        defer(
-                effect.id(),
-                transfer -> transfer.callCore((core, now) -> core.slotGranted(now, effect.inbound(), effect.slot())));
-    }
-
-    void end(CoordinatorEffect.End effect) {
-        transfer(effect.id())
-                .map(transfer -> transfer.core().header())
-                .filter(TransferHeader::isOpen)
-                .ifPresent(header -> fetches.onTransferEnded(header, effect));
-        defer(effect.id(), transfer -> transfer.cancel(effect.reason()));
+    private void callCore(TransferId id, TransferCore.Call call) {
+        defer(id, transfer -> transfer.callCore(call));
     }
 
     private void defer(TransferId id, Consumer<SimTransfer> action) {

@@ -3,8 +3,6 @@ package dev.banyan.sim;
 import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
-import dev.banyan.overlay.engine.state.core.Entry;
-import dev.banyan.overlay.engine.state.core.StateActions;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.TransferActions;
@@ -22,14 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a simulated node's tree builder, which finds candidate parents. Also manages the node's tree links, and executes
  * the actions that the node's {@code GroupCore} requests.
  */
-final class SimTree implements GroupActions, TransferActions, StateActions, SimLinks.Owner {
+final class SimTree implements GroupActions, TransferActions, SimLinks.Owner {
     /** A visitor of the peers of tree links, with their indices. */
     interface PeerVisitor {
         void visit(NodeId peer, int peerIndex);
@@ -82,8 +79,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     private final SimNode node;
     private final BuilderCore builder;
     private final SimLinks simLinks;
-    private final RootHeartbeatWave beacons;
-    private final ToIntFunction<NodeId> indexOf;
+    private final SimGroup world;
     /**
      * The number of unsent bytes up to which a link counts as writable. The simulator reports that a send buffer has
      * drained only if more than this number of bytes was written to it.
@@ -94,24 +90,13 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     /** The tree links. There are few, so a linear search suffices, even though every message needs one. */
     private final List<TreeLink> links = new ArrayList<>(4);
 
-    /**
-     * @param indexOf maps the id of any current or former node to its index
-     */
-    SimTree(
-            SimShell shell,
-            SimNode node,
-            BuilderCore builder,
-            SimLinks simLinks,
-            RootHeartbeatWave beacons,
-            ToIntFunction<NodeId> indexOf,
-            long lowWaterBytes) {
-        this.lowWaterBytes = lowWaterBytes;
-        this.shell = shell;
+    SimTree(SimNode node, BuilderCore builder, SimGroup world) {
+        this.lowWaterBytes = world.settings.network().linkBuffers().lowWaterBytes();
+        this.shell = node.shell;
         this.node = node;
         this.builder = builder;
-        this.simLinks = simLinks;
-        this.beacons = beacons;
-        this.indexOf = indexOf;
+        this.simLinks = node.links;
+        this.world = world;
     }
 
     // ---- the builder
@@ -305,7 +290,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     private void revisitChildrenOnNextBeacon() {
         if (node.attachment().heartbeatStream() != null) {
-            beacons.revisitChildren(shell.index);
+            world.rootHeartbeats.revisitChildren(shell.index);
         }
     }
 
@@ -327,7 +312,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     @Override
     public void sendMail(NodeId to, TreeMessage message) {
         SimWire.Mail mail = new SimWire.Mail(shell.id, to, message);
-        shell.addEffect(new SimEffect.SendDatagram(indexOf.applyAsInt(to), mail, mail.bytes(shell.sizes)));
+        shell.addEffect(new SimEffect.SendDatagram(world.indexOf(to), mail, mail.bytes(shell.sizes)));
     }
 
     @Override
@@ -337,7 +322,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
             return;
         }
         if (message instanceof AttachMessage.RootHeartbeat beacon && simLinks.isResting(treeLink.linkId)) {
-            beacons.sendToSubtree(shell.id, treeLink.peer, beacon);
+            world.rootHeartbeats.sendToSubtree(shell.id, treeLink.peer, beacon);
         } else {
             simLinks.send(treeLink.linkId, message, SimWire.FRAME_HEADER_BYTES + shell.sizes.treeMessage(message));
         }
@@ -351,48 +336,11 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         }
     }
 
-    @Override
-    public void send(int linkNumber, StateMessage message) {
+    void send(int linkNumber, StateMessage message) {
         TreeLink treeLink = find(linkNumber);
         if (treeLink != null) {
             treeLink.backlog.send(message);
         }
-    }
-
-    @Override
-    public void valueChanged(Entry entry, boolean alive) {
-        node.values().changed(shell.now(), shell.id, entry, alive);
-    }
-
-    @Override
-    public void valueForgotten(Entry entry) {
-        node.values().forgotten(shell.now(), shell.id, entry);
-    }
-
-    /** Responds by echoing the query. */
-    @Override
-    public void queryReceived(StateMessage.Asked question) {
-        shell.after(
-                0,
-                () -> node.group()
-                        .state(
-                                shell.now(),
-                                state -> state.queries()
-                                        .submitOwnResponse(
-                                                shell.now(),
-                                                question.id(),
-                                                Optional.of(question.question()),
-                                                Optional.empty())));
-    }
-
-    @Override
-    public void responsesReceived(long id, List<StateMessage.Answer> answers, boolean last) {
-        node.values().answered(shell.now(), shell.id, answers, last);
-    }
-
-    @Override
-    public void valueRefused(Entry entry) {
-        throw new IllegalStateException(shell.id + " has no room for the value of " + entry.owner());
     }
 
     @Override
@@ -409,32 +357,8 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void execute(CoordinatorEffect.HostEffect effect) {
-        switch (effect) {
-            case CoordinatorEffect.ResultsChanged _, CoordinatorEffect.Queued _ -> {
-                // Ignored; tests poll the outcome.
-            }
-            case CoordinatorEffect.Start start -> node.transfers().start(start);
-            case CoordinatorEffect.Refused refused -> transferRefused(refused);
-            case CoordinatorEffect.End end -> node.transfers().end(end);
-            case CoordinatorEffect.CloseBulkLinks close -> node.transfers().closeBulkLinks(close);
-            case CoordinatorEffect.MakePlan plan -> node.transfers().makePlan(plan);
-            case CoordinatorEffect.SetPlannedParents planned -> node.transfers().setPlannedParents(planned);
-            case CoordinatorEffect.SetSendLimit _ -> {
-                // Ignored, because simulated links do not enforce the rate limit of a transfer.
-            }
-            case CoordinatorEffect.SetCrossSiteLimit limit -> node.transfers().setCrossSiteLimit(limit);
-            case CoordinatorEffect.SlotGranted granted -> node.transfers().slotGranted(granted);
-            case CoordinatorEffect.VerifySignature _ -> {}
-            case CoordinatorEffect.FetchOrigin fetch ->
-                node.transfers().fetches().onLease(fetch);
-            case CoordinatorEffect.SearchCache search ->
-                node.transfers().fetches().searchCache(search.key());
-        }
-    }
-
-    private void transferRefused(CoordinatorEffect.Refused effect) {
-        node.transfers().fetches().onTransferRefused(effect.id(), effect.reason());
-        // Only downloads need to be told of a refusal. A test that starts a transfer inspects its outcome instead.
+        node.application.beforeEffect(effect);
+        node.transfers().execute(effect);
     }
 
     @Override
@@ -444,12 +368,12 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void closePublishers() {
-        shell.after(0, node::closePublishers);
+        shell.after(0, node.application::closePublishers);
     }
 
     @Override
     public void publishersTimedOut() {
-        shell.after(0, () -> node.live().failPublishers());
+        shell.after(0, node.application::failPublishers);
     }
 
     @Override

@@ -44,25 +44,6 @@ final class TreeShape {
         return findCycle(group).map(c -> "cycle " + c);
     }
 
-    /**
-     * Describes how the root's record of the members' parents differs from their actual parents; empty if it matches.
-     */
-    static Optional<String> rosterDefect(SimGroup group) {
-        TreeMap<NodeId, NodeId> parents = new TreeMap<>();
-        TreeMap<NodeId, NodeId> recordedParents = new TreeMap<>();
-        for (SimNode node : group.alive()) {
-            Optional<NodeId> parent = node.attachment().parent();
-            parent.ifPresent(p -> parents.put(node.id(), p));
-            if (parent.isEmpty()) {
-                node.attachment()
-                        .forEachInSubtree((member, recordedParent) -> recordedParents.put(member.id(), recordedParent));
-            }
-        }
-        return recordedParents.equals(parents)
-                ? Optional.empty()
-                : Optional.of("the root knows " + recordedParents + " of " + parents);
-    }
-
     /** Returns the nodes of a cycle of parent pointers, if there is one. */
     static Optional<List<NodeId>> findCycle(SimGroup group) {
         return findCycle(group, IntStream.range(0, group.indexBound()).boxed().toList());

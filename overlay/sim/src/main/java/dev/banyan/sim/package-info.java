@@ -14,7 +14,6 @@
  *       are outside that cluster, and join through core nodes, their seeds.
  *   <dt>Contacts <dd>The members that a node knows, and may probe when it looks for a parent.
  *   <dt>Builder <dd>The protocol that discovers nearby members as candidate parents.
- *   <dt>Origin <dd>A server outside the group, from which members download content.
  *   <dt>Quiescent, calm <dd>The state of a network without suspended nodes, loss, jitter, rate limits or links across a
  *       partition. Routine pings and heartbeats are then counted, but not simulated.
  *   <dt>Resting link <dd>A link of a quiescent network whose pings are skipped, because they would always succeed.

@@ -31,7 +31,7 @@ class AcknowledgementCountSimulationTest {
     private static final String TOPIC = "news";
 
     private final List<SimPartition> partitions = new ArrayList<>();
-    private SimGroup group;
+    private WorkloadGroup group;
     private Simulation simulation;
     private SplittableRandom random;
     private int members;
@@ -138,7 +138,7 @@ class AcknowledgementCountSimulationTest {
         }
         simulation.runFor(Duration.ofMillis(400));
         SimNode leaver = group.node(node).orElseThrow();
-        assertThat(leaver.live().subscriber(numbers).orElseThrow().deliveredBytes())
+        assertThat(Workloads.of(leaver).live().subscriber(numbers).orElseThrow().deliveredBytes())
                 .isPositive();
         assertThat(counts(stream)).isEmpty();
         group.unsubscribe(node, numbers);

@@ -26,7 +26,7 @@ class AdoptionCycleTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void threeLeavesThatAdoptEachOtherInARingAreAllAttachedAgainWithinTwoSeconds(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         Simulation simulation = group.simulation();
         List<NodeId> ring = leaves(group, 3);
         List<String> events = events(group, ring);
@@ -45,7 +45,7 @@ class AdoptionCycleTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void ofTwoLeavesThatAskEachOtherOneTakesTheOther(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         Simulation simulation = group.simulation();
         List<NodeId> two = leaves(group, 2);
         List<String> events = events(group, two);
@@ -60,8 +60,8 @@ class AdoptionCycleTest {
     }
 
     /** At equal distances nothing happens earlier at one than at the other. */
-    private static SimGroup grown(long seed) {
-        SimGroup group = SimGroups.equidistant(seed, 4);
+    private static WorkloadGroup grown(long seed) {
+        WorkloadGroup group = SimGroups.equidistant(seed, 4);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 12; i++) {
@@ -72,7 +72,7 @@ class AdoptionCycleTest {
         return group;
     }
 
-    private static List<String> events(SimGroup group, List<NodeId> of) {
+    private static List<String> events(WorkloadGroup group, List<NodeId> of) {
         List<String> events = new ArrayList<>();
         group.observe((now, node, event) -> {
             if (of.contains(node)) {
@@ -83,7 +83,7 @@ class AdoptionCycleTest {
     }
 
     /** All are told by their parents, in the same moment, to move under the next; each grants before it has moved. */
-    private static void moveUnderTheNext(SimGroup group, List<NodeId> ring) {
+    private static void moveUnderTheNext(WorkloadGroup group, List<NodeId> ring) {
         for (NodeId self : ring) {
             NodeId parent = attachment(group, self).parent().orElseThrow();
             AttachMessage move = new AttachMessage.MoveRequested(next(ring, self));
@@ -95,12 +95,12 @@ class AdoptionCycleTest {
         return ring.get((ring.indexOf(of) + 1) % ring.size());
     }
 
-    private static boolean isRing(SimGroup group, List<NodeId> ring) {
+    private static boolean isRing(WorkloadGroup group, List<NodeId> ring) {
         return ring.stream().allMatch(node -> attachment(group, node).parent().equals(Optional.of(next(ring, node))));
     }
 
     /** So many without children: a subtree may not move to one that moves itself. */
-    private static List<NodeId> leaves(SimGroup group, int count) {
+    private static List<NodeId> leaves(WorkloadGroup group, int count) {
         List<NodeId> leaves = group.alive().stream()
                 .filter(node -> node.attachment().children().isEmpty())
                 .map(SimNode::id)
@@ -110,7 +110,7 @@ class AdoptionCycleTest {
         return leaves;
     }
 
-    private static Attachment attachment(SimGroup group, NodeId node) {
+    private static Attachment attachment(WorkloadGroup group, NodeId node) {
         return group.node(node).orElseThrow().attachment();
     }
 }

@@ -26,7 +26,7 @@ final class BranchOffices implements SimReachability, SimTraffic {
     private static final int HUBS = -1;
     private static final long SECOND = 1_000_000_000L;
 
-    final SimGroup group;
+    final WorkloadGroup group;
     final Simulation simulation;
     final SplittableRandom random;
     final int size;
@@ -54,8 +54,7 @@ final class BranchOffices implements SimReachability, SimTraffic {
         SimDelay delay = (a, b) ->
                 branchOf(a) == branchOf(b) ? 200_000 : uplinkNanos[branchOf(a) + 1] + uplinkNanos[branchOf(b) + 1];
         SimGroupSettings settings = SimGroups.settings(4);
-        this.group =
-                new SimGroup(seed, settings, delay, SimGroup.BuilderFactory.of(settings.builder()), new CodecSizes());
+        this.group = new WorkloadGroup(seed, settings, delay, settings.builder()::create, new CodecSizes());
         this.simulation = group.simulation();
         group.useEdgeNodes(IntStream.range(0, hubs).boxed().toList());
         group.setReachability(this);

@@ -20,8 +20,8 @@ class CalmNetworkTest {
     private static final int MEMBERS = 30;
 
     /** A jitter below a nanosecond delays nothing, but the network is never calm. */
-    private static SimGroup group(boolean mayBeCalm) {
-        SimGroup group = mayBeCalm
+    private static WorkloadGroup group(boolean mayBeCalm) {
+        WorkloadGroup group = mayBeCalm
                 ? SimGroups.equidistant(1, 3)
                 : SimGroups.equidistant(1, 3, network -> network.withJitterMax(Duration.ofNanos(1)));
         for (int i = 0; i < MEMBERS; i++) {
@@ -32,7 +32,7 @@ class CalmNetworkTest {
         return group;
     }
 
-    private static long pingAndBeaconBytes(SimGroup group) {
+    private static long pingAndBeaconBytes(WorkloadGroup group) {
         SimMetrics metrics = group.simulation().metrics();
         return IntStream.range(0, MEMBERS)
                 .mapToLong(i -> metrics.linkBytesSent(i, SimWire.CONTROL))
@@ -41,10 +41,10 @@ class CalmNetworkTest {
 
     @Test
     void aSettledGroupHandlesFewEventsWhileItIsCalm() {
-        SimGroup calm = group(true);
+        WorkloadGroup calm = group(true);
         long before = calm.simulation().eventCount();
         calm.simulation().runFor(Duration.ofSeconds(10));
-        SimGroup told = group(false);
+        WorkloadGroup told = group(false);
         long toldBefore = told.simulation().eventCount();
         told.simulation().runFor(Duration.ofSeconds(10));
         assertThat(calm.simulation().eventCount() - before)
@@ -53,8 +53,8 @@ class CalmNetworkTest {
 
     @Test
     void bytesOfWhatIsLeftOutAreCountedAllTheSame() {
-        SimGroup calm = group(true);
-        SimGroup told = group(false);
+        WorkloadGroup calm = group(true);
+        WorkloadGroup told = group(false);
         long calmBefore = pingAndBeaconBytes(calm);
         long toldBefore = pingAndBeaconBytes(told);
         calm.simulation().runFor(Duration.ofSeconds(10));
@@ -65,7 +65,7 @@ class CalmNetworkTest {
 
     @Test
     void everybodyHearsTheBeaconWhileItIsCalm() {
-        SimGroup calm = group(true);
+        WorkloadGroup calm = group(true);
         for (int step = 0; step < 50; step++) {
             calm.simulation().runFor(Duration.ofMillis(100));
             assertThat(calm.treeDefect()).isEmpty();
@@ -85,7 +85,7 @@ class CalmNetworkTest {
     }
 
     private static SortedMap<NodeId, Long> orphanedAfterFreeze(boolean mayBeCalm) {
-        SimGroup group = group(mayBeCalm);
+        WorkloadGroup group = group(mayBeCalm);
         Simulation simulation = group.simulation();
         SimNode inner = group.alive().stream()
                 .filter(node -> node.attachment().parent().isPresent())
@@ -107,7 +107,7 @@ class CalmNetworkTest {
 
     @Test
     void theGroupIsOneTreeAgainAfterAFreezeThatEndsTheCalm() {
-        SimGroup group = group(true);
+        WorkloadGroup group = group(true);
         Simulation simulation = group.simulation();
         simulation.freeze(1);
         assertThat(simulation.isCalm()).isFalse();
@@ -120,7 +120,7 @@ class CalmNetworkTest {
 
     @Test
     void whoLosesItsParentToACrashFindsAnotherWhileItIsCalm() {
-        SimGroup group = group(true);
+        WorkloadGroup group = group(true);
         int inner = group.alive().stream()
                 .filter(node -> node.attachment().parent().isPresent())
                 .filter(node -> !node.attachment().children().isEmpty())
@@ -134,7 +134,7 @@ class CalmNetworkTest {
 
     @Test
     void nobodyIsWokenForBeaconsWhileItIsCalm() {
-        SimGroup calm = group(true);
+        WorkloadGroup calm = group(true);
         calm.simulation().runFor(Duration.ofSeconds(10));
         assertThat(calm.alive())
                 .filteredOn(node -> node.attachment().parent().isPresent())
@@ -144,7 +144,7 @@ class CalmNetworkTest {
 
     @Test
     void delaysAreKnownAlongTheTreeWhileItIsCalm() {
-        SimGroup calm = group(true);
+        WorkloadGroup calm = group(true);
         calm.simulation().runFor(Duration.ofSeconds(5));
         for (SimNode node : calm.alive()) {
             Optional<SimNode> parent = node.attachment().parent().flatMap(calm::node);
@@ -155,7 +155,7 @@ class CalmNetworkTest {
 
     @Test
     void theRootsDeathIsNoticedByAllWhileItIsCalm() {
-        SimGroup group = group(true);
+        WorkloadGroup group = group(true);
         group.crash(0);
         group.simulation().runFor(Duration.ofSeconds(15));
         assertThat(group.treeDefect()).isEmpty();
@@ -166,7 +166,7 @@ class CalmNetworkTest {
     /** A root that is cut off from its children without being told must not keep them attached by the stream. */
     @Test
     void aCutLinkEndsTheStreamBelowIt() {
-        SimGroup group = group(true);
+        WorkloadGroup group = group(true);
         SimNode inner = group.alive().stream()
                 .filter(node -> node.attachment().parent().isPresent())
                 .filter(node -> !node.attachment().children().isEmpty())

@@ -45,7 +45,7 @@ class DeliveryGuaranteeSimulationTest {
     /** Nobody can miss a node that was never part of the group, so only these crash. */
     private final Set<NodeId> introduced = new TreeSet<>();
 
-    private SimGroup group;
+    private WorkloadGroup group;
     private Simulation simulation;
     private SplittableRandom random;
     private boolean lossless;
@@ -76,7 +76,8 @@ class DeliveryGuaranteeSimulationTest {
         long deadline = simulation.nowNanos() + 200 * SECOND;
         do {
             for (SimNode node : group.alive()) {
-                node.live()
+                Workloads.of(node)
+                        .live()
                         .subscribers()
                         .forEach(reader -> group.setConsumeRate(node.index(), reader.number, Long.MAX_VALUE));
             }
@@ -141,7 +142,7 @@ class DeliveryGuaranteeSimulationTest {
     }
 
     private void hang(int node) {
-        group.node(node).orElseThrow().live().subscribers().stream()
+        Workloads.of(group.node(node).orElseThrow()).live().subscribers().stream()
                 .findFirst()
                 .ifPresent(reader -> group.setConsumeRate(node, reader.number, 0));
     }
@@ -181,7 +182,7 @@ class DeliveryGuaranteeSimulationTest {
     private List<String> faults() {
         List<String> faults = new ArrayList<>();
         for (SimNode node : group.alive()) {
-            for (SimSubscriber reader : node.live().subscribers()) {
+            for (SimSubscriber reader : Workloads.of(node).live().subscribers()) {
                 String who = node.id() + " subscription " + reader.number + ": ";
                 if (lossless && (reader.interruptedNanos() >= 0 || reader.wasTerminated())) {
                     faults.add(who + "needless interruption");

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeliveryScenarioTest {
     private static final String TOPIC = "news";
 
-    private SimGroup group;
+    private WorkloadGroup group;
     private int numbers;
 
     private void start(String settings) {
@@ -31,7 +31,7 @@ class DeliveryScenarioTest {
     }
 
     private SimLive live(int node) {
-        return group.node(node).orElseThrow().live();
+        return Workloads.of(group.node(node).orElseThrow()).live();
     }
 
     private SimSubscriber subscribe(int node, String topic, StartAt start, SlowPolicy policy) {

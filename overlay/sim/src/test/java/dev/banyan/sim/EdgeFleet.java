@@ -23,7 +23,7 @@ final class EdgeFleet implements SimValues {
 
     private static final long SECOND = 1_000_000_000L;
 
-    final SimGroup group;
+    final WorkloadGroup group;
     final Simulation simulation;
 
     private final int size;
@@ -41,8 +41,7 @@ final class EdgeFleet implements SimValues {
         double[] y = random.doubles(size).toArray();
         SimDelay delay = (a, b) -> 1_000_000 + (long) (15_000_000 * (Math.abs(x[a] - x[b]) + Math.abs(y[a] - y[b])));
         SimGroupSettings settings = SimGroups.settings(4);
-        this.group =
-                new SimGroup(seed, settings, delay, SimGroup.BuilderFactory.nice(settings.nice()), new CodecSizes());
+        this.group = new WorkloadGroup(seed, settings, delay, SimGroups.nice(settings.nice()), new CodecSizes());
         this.simulation = group.simulation();
         group.useEdgeNodes(CORES);
         group.watchValues(this);

@@ -151,7 +151,7 @@ class EdgeSimulationTest {
     void allEdgeNodesJoinAlthoughMessagesAreLostAndTheSeedStartsLate(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         double loss = random.nextDouble(0.4);
-        SimGroup group = SimGroups.losingDatagrams(seed, 4, loss);
+        WorkloadGroup group = SimGroups.losingDatagrams(seed, 4, loss);
         group.useEdgeNodes(List.of(0));
         Simulation simulation = group.simulation();
         int members = random.nextInt(2, 10);

@@ -32,8 +32,8 @@ class ExchangeSimulationTest {
 
     private final List<Vacated> vacated = new ArrayList<>();
 
-    private SimGroup joining(long seed) {
-        SimGroup group = SimGroups.withoutBuilder(seed, 2);
+    private WorkloadGroup joining(long seed) {
+        WorkloadGroup group = SimGroups.withoutBuilder(seed, 2);
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < MEMBERS; i++) {
             int index = i;
@@ -52,7 +52,7 @@ class ExchangeSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void whoGivesUpItsPlaceHasAnotherBefore(long seed) {
-        SimGroup group = joining(seed);
+        WorkloadGroup group = joining(seed);
         group.simulation().runUntil(120 * SECOND);
         assertThat(group.treeDefect()).as(SimGroups.rerun(group.simulation())).isEmpty();
         assertThat(vacated).as(SimGroups.rerun(group.simulation())).isNotEmpty().allMatch(v -> v.detachedNanos() == 0);
@@ -62,7 +62,7 @@ class ExchangeSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void oneTreeSpansTheLivingWhenAnybodyDiesAmidAnExchange(long seed) {
-        SimGroup group = joining(seed);
+        WorkloadGroup group = joining(seed);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         int deaths = 0;
@@ -85,7 +85,7 @@ class ExchangeSimulationTest {
         assertThat(group.treeDefect()).as(SimGroups.rerun(simulation)).isEmpty();
     }
 
-    private static NodeId victim(SimGroup group, Vacated last, int turn) {
+    private static NodeId victim(WorkloadGroup group, Vacated last, int turn) {
         return switch (turn) {
             case 0 -> last.member();
             case 1 -> last.from();
@@ -98,7 +98,7 @@ class ExchangeSimulationTest {
     }
 
     /** Whoever has the vacated place by now. */
-    private static NodeId youngestChild(SimGroup group, NodeId parent) {
+    private static NodeId youngestChild(WorkloadGroup group, NodeId parent) {
         List<NodeId> children = group.node(parent)
                 .map(node -> node.attachment())
                 .map(Attachment::children)

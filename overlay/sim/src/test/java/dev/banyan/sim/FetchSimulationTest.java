@@ -32,34 +32,35 @@ class FetchSimulationTest {
         return SimGroups.seeds(30);
     }
 
-    private static SimGroup grown(long seed) {
+    private static WorkloadGroup grown(long seed) {
         return grown(seed, KEEP);
     }
 
-    private static SimGroup grown(long seed, Duration keep) {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(seed, 1 + (int) (seed % 4), keep), MEMBERS, UPLINK);
+    private static WorkloadGroup grown(long seed, Duration keep) {
+        WorkloadGroup group =
+                SimGroups.grownOnUplinks(SimGroups.keeping(seed, 1 + (int) (seed % 4), keep), MEMBERS, UPLINK);
         group.origin().configure(BYTES, CHUNK, 1_000_000);
         return group;
     }
 
     /** A group in which one member has the content in its store, and nobody offers it any more. */
-    private static SimGroup keptBy(int keeper, long seed) {
+    private static WorkloadGroup keptBy(int keeper, long seed) {
         // Ten idle minutes take ten times as long to simulate as the rest.
         Duration keep = seed % 10 == 1 ? KEEP : Duration.ofSeconds(10);
-        SimGroup group = grown(seed, keep);
+        WorkloadGroup group = grown(seed, keep);
         group.requestContent(keeper, KEY);
         getIt(group, List.of(keeper), Duration.ofSeconds(10));
         group.simulation().runFor(keep.plusMinutes(1));
         return group;
     }
 
-    private static boolean haveAll(SimGroup group, List<Integer> clients) {
+    private static boolean haveAll(WorkloadGroup group, List<Integer> clients) {
         return clients.stream()
                 .flatMap(client -> group.node(client).stream())
-                .allMatch(node -> node.transfers().fetches().isCached(KEY));
+                .allMatch(node -> Workloads.of(node).fetches().isCached(KEY));
     }
 
-    private static void getIt(SimGroup group, List<Integer> clients, Duration within) {
+    private static void getIt(WorkloadGroup group, List<Integer> clients, Duration within) {
         Simulation simulation = group.simulation();
         simulation.runUntil(() -> haveAll(group, clients), simulation.nowNanos() + within.toNanos());
         List<Integer> without = clients.stream()
@@ -71,7 +72,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void allWhoWantItHaveItAndItIsFetchedOnce(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         SplittableRandom random = new SplittableRandom(seed);
         List<Integer> clients = new ArrayList<>();
         for (int i = 0; i < 1 + random.nextInt(MEMBERS); i++) {
@@ -89,7 +90,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void allHaveShortContentSoonAfterTheyAsk(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         group.origin().configure(CHUNK, CHUNK, UPLINK);
         List<Integer> clients = all();
         clients.forEach(client -> group.requestContent(client, KEY));
@@ -100,9 +101,9 @@ class FetchSimulationTest {
         return IntStream.range(0, MEMBERS).boxed().toList();
     }
 
-    private static SimNode fetcher(SimGroup group) {
+    private static SimNode fetcher(WorkloadGroup group) {
         return group.alive().stream()
-                .filter(node -> node.transfers().fetches().isFetching(KEY))
+                .filter(node -> Workloads.of(node).fetches().isFetching(KEY))
                 .findFirst()
                 .orElseThrow();
     }
@@ -110,7 +111,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void whatOneMemberPreloadsReachesAllThoughNobodyAsks(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         group.preload(new SplittableRandom(seed).nextInt(MEMBERS), KEY);
         getIt(group, all(), Duration.ofSeconds(20));
         assertFetched(group, 1);
@@ -121,7 +122,7 @@ class FetchSimulationTest {
     void whatIsPreloadedReachesAllThoughAnotherMemberStillKeepsIt(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         int keeper = random.nextInt(MEMBERS);
-        SimGroup group = keptBy(keeper, seed);
+        WorkloadGroup group = keptBy(keeper, seed);
         group.preload((keeper + 1 + random.nextInt(MEMBERS - 1)) % MEMBERS, KEY);
         getIt(group, all(), Duration.ofSeconds(20));
         assertFetched(group, 1);
@@ -130,7 +131,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theClientsOfPreloadedContentGetItWhereItsFetcherDies(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         group.origin().configure(BYTES, CHUNK, 300_000);
         SplittableRandom random = new SplittableRandom(seed);
         int fetcher = random.nextInt(MEMBERS);
@@ -147,13 +148,13 @@ class FetchSimulationTest {
     }
 
     /** Somebody fetches for all, and has had time for a part of it. */
-    private static void fetchSlowly(SimGroup group, SplittableRandom random) {
+    private static void fetchSlowly(WorkloadGroup group, SplittableRandom random) {
         group.origin().configure(BYTES, CHUNK, 300_000);
         all().forEach(client -> group.requestContent(client, KEY));
         group.simulation().runFor(Duration.ofMillis(1000 + random.nextInt(4000)));
     }
 
-    private static void assertOneFetchOutlastsShortPartition(SimGroup group) {
+    private static void assertOneFetchOutlastsShortPartition(WorkloadGroup group) {
         group.simulation().runFor(Duration.ofSeconds(7));
         group.simulation().healAll();
 
@@ -163,7 +164,7 @@ class FetchSimulationTest {
                 .isOne();
     }
 
-    private static void assertFetched(SimGroup group, double copiesMax) {
+    private static void assertFetched(WorkloadGroup group, double copiesMax) {
         assertThat(group.origin().sentBytes() / (double) BYTES)
                 .as(SimGroups.rerun(group.simulation()))
                 .isLessThanOrEqualTo(copiesMax);
@@ -172,7 +173,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theOthersGoOnWhereAFetcherDies(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         fetchSlowly(group, new SplittableRandom(seed));
         boolean wasRoot = SimNames.index(fetcher(group).id()) == 0;
         group.crash(SimNames.index(fetcher(group).id()));
@@ -189,7 +190,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theOthersGoOnWhereAFetcherGetsNothingMore(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         fetchSlowly(group, new SplittableRandom(seed));
         group.origin().silence(fetcher(group).id());
         getIt(group, all(), Duration.ofSeconds(30));
@@ -200,7 +201,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void membersThatAreCutOffForSecondsDoNotFetchItAgain(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         SplittableRandom random = new SplittableRandom(seed);
         group.origin().configure(BYTES, CHUNK, 100_000);
         int first = 1 + random.nextInt(MEMBERS - 4);
@@ -213,8 +214,8 @@ class FetchSimulationTest {
         assertOneFetchOutlastsShortPartition(group);
     }
 
-    private static SimGroup establishedGroup(long seed, int members) {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(seed, 2, KEEP), members, UPLINK);
+    private static WorkloadGroup establishedGroup(long seed, int members) {
+        WorkloadGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(seed, 2, KEEP), members, UPLINK);
         group.origin().configure(CHUNK, CHUNK, UPLINK);
         group.simulation().runFor(Duration.ofSeconds(15));
         return group;
@@ -223,7 +224,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void twoMembersThatAreSeparatedForSecondsFetchItOnce(long seed) {
-        SimGroup group = establishedGroup(seed, 2);
+        WorkloadGroup group = establishedGroup(seed, 2);
         group.simulation().partition(List.of(0), List.of(1));
         group.requestContent(0, KEY);
         group.requestContent(1, KEY);
@@ -237,7 +238,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aRootThatIsCutOffForSecondsLeavesTheDownloadToTheMajority(long seed) {
-        SimGroup group = establishedGroup(seed, 3);
+        WorkloadGroup group = establishedGroup(seed, 3);
         group.simulation().partition(List.of(0), List.of(1, 2));
         group.requestContent(1, KEY);
         group.simulation().runFor(Duration.ofSeconds(5));
@@ -252,7 +253,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void twoMembersThatStayApartAreBothServed(long seed) {
-        SimGroup group = establishedGroup(seed, 2);
+        WorkloadGroup group = establishedGroup(seed, 2);
         group.simulation().partition(List.of(0), List.of(1));
         group.simulation().runFor(Duration.ofSeconds(4));
         group.requestContent(0, KEY);
@@ -264,11 +265,11 @@ class FetchSimulationTest {
     @ParameterizedTest
     @CsvSource({"0, true", "0, false", "1, true", "1, false"})
     void theSurvivorOfTwoMembersDoesNotWaitForTheOther(int stopped, boolean crashes) {
-        SimGroup group = establishedGroup(1, 2);
+        WorkloadGroup group = establishedGroup(1, 2);
         if (crashes) {
             group.crash(stopped);
         } else {
-            // Unlike SimGroup.leave, this keeps the member in the cluster's list.
+            // Unlike WorkloadGroup.leave, this keeps the member in the cluster's list.
             group.simulation().command(stopped, new Input.LeaveRequested());
         }
         group.requestContent(1 - stopped, KEY);
@@ -279,7 +280,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aFetcherThatIsCutOffForSecondsGoesOn(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         int fetcher = 1 + new SplittableRandom(seed).nextInt(MEMBERS - 1);
         group.origin().configure(BYTES, CHUNK, 100_000);
         group.requestContent(fetcher, KEY);
@@ -297,7 +298,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void eachPartOfAGroupThatStaysApartFetchesItOnce(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         int few = 1 + new SplittableRandom(seed).nextInt(MEMBERS / 2);
         group.simulation().partition(all().subList(0, MEMBERS - few), all().subList(MEMBERS - few, MEMBERS));
         all().forEach(client -> group.requestContent(client, KEY));
@@ -309,7 +310,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aThousandMembersThatAskWhenTheRootIsGoneDoNotTurnToTheServerTogether(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         group.origin().configure(BYTES, CHUNK, 1_000_000);
         group.crash(0);
         SplittableRandom random = new SplittableRandom(seed);
@@ -326,7 +327,7 @@ class FetchSimulationTest {
     void whatAMemberStillKeepsComesFromThereLongAfter(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         int first = random.nextInt(MEMBERS);
-        SimGroup group = keptBy(first, seed);
+        WorkloadGroup group = keptBy(first, seed);
         int second = (first + 1 + random.nextInt(MEMBERS - 1)) % MEMBERS;
         group.origin().configure(BYTES, CHUNK, 200_000);
         group.requestContent(second, KEY);
@@ -335,7 +336,7 @@ class FetchSimulationTest {
         assertFetchCount(group, 1);
     }
 
-    private static void assertFetchCount(SimGroup group, int count) {
+    private static void assertFetchCount(WorkloadGroup group, int count) {
         assertThat(group.origin().downloadCount())
                 .as(SimGroups.rerun(group.simulation()))
                 .isEqualTo(count);
@@ -343,7 +344,7 @@ class FetchSimulationTest {
 
     @Test
     void contentIsNotDownloadedAgainAfterNewerOffersHaveDisplacedIt() {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(1, 2, KEEP), 4, UPLINK);
+        WorkloadGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(1, 2, KEEP), 4, UPLINK);
         group.origin().configure(CHUNK, CHUNK, UPLINK);
         group.requestContent(1, KEY);
         getIt(group, List.of(1), Duration.ofSeconds(10));
@@ -361,7 +362,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void cachedContentIsNotDownloadedAgainAfterItsSourceHasDied(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         for (int client : List.of(MEMBERS - 1, 1)) {
             group.requestContent(client, KEY);
             getIt(group, List.of(client), Duration.ofSeconds(10));
@@ -376,7 +377,7 @@ class FetchSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void allGetItWhoeverDiesOnTheWay(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         SplittableRandom random = new SplittableRandom(seed);
         fetchSlowly(group, random);
         for (int i = 0; i < 5; i++) {

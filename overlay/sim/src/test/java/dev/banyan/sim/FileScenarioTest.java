@@ -39,11 +39,11 @@ class FileScenarioTest {
         return seed % 2 == 1 ? 1 : 2 + (int) (seed / 2 % 3);
     }
 
-    private static SimGroup grown(long seed) {
+    private static WorkloadGroup grown(long seed) {
         return SimGroups.grownOnUplinks(SimGroups.withNice(seed, 3), MEMBERS, UPLINK);
     }
 
-    private static List<SimNode> receivers(SimGroup group) {
+    private static List<SimNode> receivers(WorkloadGroup group) {
         return group.alive().stream()
                 .filter(node -> SimNames.index(node.id()) != 0)
                 .toList();
@@ -57,7 +57,7 @@ class FileScenarioTest {
     }
 
     /** All but those have the file, those have failed, and the source knows exactly that. */
-    private static void endsWell(SimGroup group, TransferId id, SortedSet<Integer> failing) {
+    private static void endsWell(WorkloadGroup group, TransferId id, SortedSet<Integer> failing) {
         Simulation simulation = group.simulation();
         long limit = simulation.nowNanos() + 120 * SECOND;
         while (!isKnown(group, id) && simulation.nowNanos() < limit) {
@@ -77,12 +77,12 @@ class FileScenarioTest {
         }
     }
 
-    private static boolean isKnown(SimGroup group, TransferId id) {
+    private static boolean isKnown(WorkloadGroup group, TransferId id) {
         return outcome(group, id).complete()
                 && receivers(group).stream().allMatch(node -> state(node, id).isFinal());
     }
 
-    private static TransferOutcome outcome(SimGroup group, TransferId id) {
+    private static TransferOutcome outcome(WorkloadGroup group, TransferId id) {
         return group.node(0).orElseThrow().transfers().outcome(id).orElseThrow();
     }
 
@@ -90,7 +90,7 @@ class FileScenarioTest {
         return node.transfers().transfer(id).orElseThrow().core().stats().receivedBytes();
     }
 
-    private static void faults(SimGroup group, SplittableRandom random, int count) {
+    private static void faults(WorkloadGroup group, SplittableRandom random, int count) {
         Simulation simulation = group.simulation();
         for (int i = 0; i < count; i++) {
             int victim = 1 + random.nextInt(MEMBERS - 1);
@@ -109,7 +109,7 @@ class FileScenarioTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void filesOfNoByteAndOfOneReachAllAndNobodyKeepsALinkForThem(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         for (int bytes = 0; bytes <= 1; bytes++) {
             TransferId id = group.send(0, bytes, CHUNK, 1);
             group.simulation().runFor(Duration.ofMillis(1));
@@ -127,7 +127,7 @@ class FileScenarioTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void twoThatHaveTheWholeFileKeepNoLinkForIt(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         TransferId id = group.send(0, FILE, CHUNK, stripes(seed));
         group.simulation().runFor(Duration.ofMillis(1));
         endsWell(group, id, new TreeSet<>());
@@ -142,7 +142,7 @@ class FileScenarioTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void smallFilesReachThoseWhoComeLateBelowMembersThatKeepNothing(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         SplittableRandom random = new SplittableRandom(seed);
         int bytes = new int[] {0, 1, CHUNK}[random.nextInt(3)];
         TreeSet<Integer> failing = new TreeSet<>();
@@ -168,7 +168,7 @@ class FileScenarioTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void mostOfWhatAnEarlierTransferLeftIsNotSentAgain(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         assertThat(savedShare(group, seed))
                 .as(SimGroups.rerun(group.simulation()))
                 .isGreaterThan(0.7);
@@ -178,7 +178,7 @@ class FileScenarioTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void mostOfWhatAnEarlierTransferLeftIsNotSentAgainWhereItIsReadMoreSlowlyThanTheFileIsSent(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         receivers(group).forEach(node -> node.transfers().disk().setCompareRate(UPLINK / 8 / 4));
         assertThat(savedShare(group, seed))
                 .as(SimGroups.rerun(group.simulation()))
@@ -188,9 +188,9 @@ class FileScenarioTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aDiskThatNeverGivesBackWhatIsLeftDelaysOthersNoLongerThanItsNodeWaitsForIt(long seed) {
-        SimGroup plain = grown(seed);
+        WorkloadGroup plain = grown(seed);
         long plainNanos = nanosToAll(plain, seed);
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         leaveCopies(group, seed);
         receivers(group).get(0).transfers().disk().setCompareRate(1);
         assertThat(nanosToAll(group, seed))
@@ -198,7 +198,7 @@ class FileScenarioTest {
                 .isLessThanOrEqualTo(2 * plainNanos + COMPARE_PATIENCE);
     }
 
-    private static long nanosToAll(SimGroup group, long seed) {
+    private static long nanosToAll(WorkloadGroup group, long seed) {
         long began = group.simulation().nowNanos();
         TransferId id = group.send(0, FILE, CHUNK, stripes(seed));
         group.simulation().runFor(Duration.ofMillis(1));
@@ -207,7 +207,7 @@ class FileScenarioTest {
     }
 
     /** How much less came than was left. */
-    private static double savedShare(SimGroup group, long seed) {
+    private static double savedShare(WorkloadGroup group, long seed) {
         long left = leaveCopies(group, seed);
         TransferId id = group.send(0, FILE, CHUNK, stripes(seed));
         group.simulation().runFor(Duration.ofMillis(1));
@@ -220,7 +220,7 @@ class FileScenarioTest {
     }
 
     /** @return the bytes that are left at all receivers together */
-    private static long leaveCopies(SimGroup group, long seed) {
+    private static long leaveCopies(WorkloadGroup group, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         long left = 0;
         for (SimNode node : receivers(group)) {
@@ -250,7 +250,7 @@ class FileScenarioTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aMemberThatHasTheWholeFileIsSentNothingOfIt(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         receivers(group)
                 .forEach(node -> node.transfers().disk().setLeftover(new SimDisk.Leftover(allOfTheFile(), true)));
         TransferId id = group.send(0, FILE, CHUNK, stripes(seed));
@@ -266,7 +266,7 @@ class FileScenarioTest {
     @MethodSource("seeds")
     @Tag("smoke")
     void ofANewVersionOnlyTheDifferenceIsSent(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         BitSet unchanged = allOfTheFile();
         SplittableRandom random = new SplittableRandom(seed);
         for (int change = 0; change < 10; change++) {
@@ -288,7 +288,7 @@ class FileScenarioTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void copiesFromBeforeAreTakenUpWhileNodesCrashAndFreezeAndADiskIsFull(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         SplittableRandom random = new SplittableRandom(seed);
         for (SimNode node : receivers(group)) {
             BitSet all = allOfTheFile();
@@ -317,7 +317,7 @@ class FileScenarioTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void membersThatSendWrongChunksNowAndThenSpoilNoFile(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         SplittableRandom random = new SplittableRandom(seed);
         double share = new double[] {0.01, 0.1, 0.2}[random.nextInt(3)];
         receivers(group).stream()

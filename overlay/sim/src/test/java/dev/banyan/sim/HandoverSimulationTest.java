@@ -21,7 +21,7 @@ class HandoverSimulationTest {
     private static final long FAST = 100_000_000;
     private static final long SLOW = 4_000_000;
 
-    private SimGroup group;
+    private WorkloadGroup group;
     private int first;
     private List<Integer> others;
 
@@ -51,7 +51,7 @@ class HandoverSimulationTest {
     }
 
     private boolean has(int member) {
-        return group.node(member).orElseThrow().transfers().fetches().isCached(KEY);
+        return Workloads.of(group.node(member).orElseThrow()).fetches().isCached(KEY);
     }
 
     private void assertServed(List<Integer> members, int seconds) {

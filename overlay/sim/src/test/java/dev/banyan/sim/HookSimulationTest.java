@@ -30,15 +30,15 @@ class HookSimulationTest {
     /** Each member has an end of its own. */
     private static void runHooks(SimNode node, long nanos) {
         int index = SimNames.index(node.id());
-        node.transfers().setHook(nanos, HookRun.ended(index % 3, List.of("said by " + node.id())));
+        Workloads.of(node).setHook(nanos, HookRun.ended(index % 3, List.of("said by " + node.id())));
     }
 
-    private static TransferOutcome outcome(SimGroup group, TransferId id) {
+    private static TransferOutcome outcome(WorkloadGroup group, TransferId id) {
         return group.node(0).orElseThrow().transfers().outcome(id).orElseThrow();
     }
 
     /** Of those that live and are not the source. */
-    private static Map<String, HookRun> ends(SimGroup group) {
+    private static Map<String, HookRun> ends(WorkloadGroup group) {
         Map<String, HookRun> ends = new TreeMap<>();
         group.alive().stream()
                 .filter(node -> SimNames.index(node.id()) != 0)
@@ -51,7 +51,8 @@ class HookSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theSourceHearsHowEachHookEndsWhoeverDiesFreezesOrJoinsMeanwhile(long seed) {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 2 + (int) (seed % 3)), MEMBERS, 40_000_000);
+        WorkloadGroup group =
+                SimGroups.grownOnUplinks(SimGroups.withNice(seed, 2 + (int) (seed % 3)), MEMBERS, 40_000_000);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         group.alive().forEach(node -> runHooks(node, random.nextLong(20 * SECOND)));
@@ -85,7 +86,7 @@ class HookSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theSourceWaitsForTheLastHook(long seed) {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 3), MEMBERS, 40_000_000);
+        WorkloadGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 3), MEMBERS, 40_000_000);
         Simulation simulation = group.simulation();
         group.alive().forEach(node -> runHooks(node, SimNames.index(node.id()) == 7 ? 100 * SECOND : SECOND));
         TransferId id = group.send(0, 1000, CHUNK, 1);

@@ -38,10 +38,10 @@ class IdleSimulationTest {
     }
 
     /** A group of subscribers that has been idle for about two minutes, and for a fraction of a heartbeat. */
-    private static SimGroup idle(long seed, SimDelay delay) {
+    private static WorkloadGroup idle(long seed, SimDelay delay) {
         SimGroupSettings settings = SimGroups.settings(3);
-        SimGroup group =
-                new SimGroup(seed, settings, delay, SimGroup.BuilderFactory.nice(settings.nice()), new CodecSizes());
+        WorkloadGroup group =
+                new WorkloadGroup(seed, settings, delay, SimGroups.nice(settings.nice()), new CodecSizes());
         SimGroups.grown(group, MEMBERS, Duration.ofSeconds(3), 1, Duration.ofSeconds(10));
         for (int i = 0; i < MEMBERS; i++) {
             group.subscribe(i, 1, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
@@ -51,7 +51,7 @@ class IdleSimulationTest {
         return group;
     }
 
-    private static void within(SimGroup group, Duration time, BooleanSupplier condition) {
+    private static void within(WorkloadGroup group, Duration time, BooleanSupplier condition) {
         Simulation simulation = group.simulation();
         simulation.runUntil(condition, simulation.nowNanos() + time.toNanos());
         assertThat(condition.getAsBoolean())
@@ -63,7 +63,7 @@ class IdleSimulationTest {
         return SimNames.index(node.id());
     }
 
-    private static SimNode relay(SimGroup group) {
+    private static SimNode relay(WorkloadGroup group) {
         List<SimNode> relays = group.alive().stream()
                 .filter(node ->
                         index(node) != 0 && !node.attachment().children().isEmpty())
@@ -71,20 +71,20 @@ class IdleSimulationTest {
         return relays.get((int) (group.simulation().seed() % relays.size()));
     }
 
-    private static int leaf(SimGroup group) {
+    private static int leaf(WorkloadGroup group) {
         return index(group.alive().stream()
                 .filter(node -> node.attachment().children().isEmpty())
                 .findFirst()
                 .orElseThrow());
     }
 
-    private static boolean isActive(SimGroup group) {
+    private static boolean isActive(WorkloadGroup group) {
         return group.alive().stream()
                 .filter(node -> !group.simulation().isFrozen(index(node)))
                 .noneMatch(node -> node.attachment().isIdle());
     }
 
-    private static void publishPast(SimGroup group, int frozen, int publisher) {
+    private static void publishPast(WorkloadGroup group, int frozen, int publisher) {
         group.simulation().freeze(frozen);
         StreamId stream = group.openPublisher(publisher, TOPIC, 1);
         group.publish(stream, 1, 100, false);
@@ -94,7 +94,8 @@ class IdleSimulationTest {
                 Duration.ofSeconds(5),
                 () -> group.alive().stream()
                         .filter(node -> index(node) != frozen)
-                        .map(node -> node.live()
+                        .map(node -> Workloads.of(node)
+                                .live()
                                 .subscriber(1)
                                 .orElseThrow()
                                 .progressByStream()
@@ -108,7 +109,7 @@ class IdleSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theSubtreeOfAFrozenRelayHasAMessageWithinFiveSeconds(long seed) {
-        SimGroup group = idle(seed, seed % 2 == 0 ? LAN : SimGroups.plane(seed));
+        WorkloadGroup group = idle(seed, seed % 2 == 0 ? LAN : SimGroups.plane(seed));
 
         publishPast(group, index(relay(group)), seed % 3 == 0 ? leaf(group) : 0);
     }
@@ -116,7 +117,7 @@ class IdleSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aFrozenRootIsReplacedInTimeToo(long seed) {
-        SimGroup group = idle(seed, LAN);
+        WorkloadGroup group = idle(seed, LAN);
 
         publishPast(group, 0, leaf(group));
     }
@@ -124,7 +125,7 @@ class IdleSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theOrphansOfAKilledRelayWaitForNoTimer(long seed) {
-        SimGroup group = idle(seed, LAN);
+        WorkloadGroup group = idle(seed, LAN);
 
         group.crash(index(relay(group)));
 
@@ -133,7 +134,7 @@ class IdleSimulationTest {
 
     @Test
     void anIdleGroupSendsNoMailAndAFractionOfItsHeartbeats() {
-        SimGroup group = idle(1, LAN);
+        WorkloadGroup group = idle(1, LAN);
         SimMetrics metrics = group.simulation().metrics();
         IntToLongFunction frames = node -> metrics.linkMessagesSent(node, SimWire.CONTROL);
         long mailBefore = sum(metrics::datagramsSent);
@@ -152,7 +153,7 @@ class IdleSimulationTest {
     @ParameterizedTest
     @ValueSource(strings = {"message", "file", "join"})
     void aUseThatConcernsAllMembersWakesAllLinksWithoutAFalseAlarm(String use) {
-        SimGroup group = idle(1, LAN);
+        WorkloadGroup group = idle(1, LAN);
         List<NodeId> orphans = new ArrayList<>();
         group.observe((now, node, event) -> {
             if (event instanceof TreeEvent.Orphaned) {
@@ -174,7 +175,7 @@ class IdleSimulationTest {
     }
 
     /** The member and its ancestors. */
-    private static List<Integer> pathToRoot(SimGroup group, int member) {
+    private static List<Integer> pathToRoot(WorkloadGroup group, int member) {
         List<Integer> path = new ArrayList<>(List.of(member));
         group.node(member)
                 .orElseThrow()
@@ -187,7 +188,7 @@ class IdleSimulationTest {
     @ParameterizedTest
     @ValueSource(strings = {"message", "question", "value"})
     void linksThatTheDataDoesNotNeedStayIdle(String use) {
-        SimGroup group = idle(1, LAN);
+        WorkloadGroup group = idle(1, LAN);
         int leaf = leaf(group);
         StreamId stream = group.openPublisher(leaf, "unrelated", 1);
         for (int round = 1; round <= 8; round++) {
@@ -208,7 +209,7 @@ class IdleSimulationTest {
     @ValueSource(booleans = {false, true})
     void aMeteredLinkNeverWakesAndFindsAFrozenParentWithinThirtySeconds(boolean inbound) {
         OutboundGroup members = new OutboundGroup(1, 3, 0, IdleSimulationTest.class).formTree();
-        SimGroup group = members.group;
+        WorkloadGroup group = members.group;
         group.setMetered(index -> index == 3);
         NodeId metered = inbound ? group.join(3, 0) : group.joinOutbound(3);
         members.awaitOneTree(Duration.ofSeconds(5));
@@ -240,7 +241,7 @@ class IdleSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aPartitionHealsAfterBothSidesHaveBecomeIdle(long seed) {
-        SimGroup group = idle(seed, LAN);
+        WorkloadGroup group = idle(seed, LAN);
         group.simulation()
                 .partition(
                         IntStream.range(0, MEMBERS / 2).boxed().toList(),
@@ -255,7 +256,7 @@ class IdleSimulationTest {
 
     @Test
     void aRootThatLeavesAnIdleGroupIsReplacedAtOnce() {
-        SimGroup group = idle(1, LAN);
+        WorkloadGroup group = idle(1, LAN);
 
         group.leave(0);
 

@@ -24,7 +24,7 @@ class LeaveSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void nobodyLosesItsParentWhenAnInteriorNodeLeavesSoonAfterAnotherWasFrozen(long seed) {
-        SimGroup group =
+        WorkloadGroup group =
                 SimGroups.grown(SimGroups.withNice(seed, 2), 5, Duration.ofSeconds(2), 0, Duration.ofSeconds(20));
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
@@ -53,7 +53,7 @@ class LeaveSimulationTest {
         assertThat(changes).anyMatch(change -> change.contains("PARENT_LEFT"));
     }
 
-    private static int interior(SimGroup group) {
+    private static int interior(WorkloadGroup group) {
         return group.alive().stream()
                 .filter(node -> node.attachment().parent().isPresent())
                 // A node still lists a child that has just moved away.

@@ -24,7 +24,7 @@ class LimitsSimulationTest {
     private static final int MEMBERS = 5;
     private static final List<String> TOPICS = List.of("video", "news", "chat");
 
-    private SimGroup group;
+    private WorkloadGroup group;
     private SplittableRandom random;
     private int publishing;
     private int subscribing;
@@ -64,7 +64,10 @@ class LimitsSimulationTest {
     }
 
     private SimSubscriber subscriber(long number) {
-        return group.node(subscribing).orElseThrow().live().subscriber(number).orElseThrow();
+        return Workloads.of(group.node(subscribing).orElseThrow())
+                .live()
+                .subscriber(number)
+                .orElseThrow();
     }
 
     private StreamId once(String topic, int messages, int bytes) {
@@ -135,7 +138,11 @@ class LimitsSimulationTest {
         StreamId stream = once("video", 2, 4 << 20);
         long bytes = random.nextLong(2 << 20, 7 << 20);
         for (int step = 0;
-                step < 60_000 && group.node(subscribing).orElseThrow().live().receivedBytes() < bytes;
+                step < 60_000
+                        && Workloads.of(group.node(subscribing).orElseThrow())
+                                        .live()
+                                        .receivedBytes()
+                                < bytes;
                 step++) {
             run(1);
         }

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 final class OutboundGroup {
     static final long UPLINK = 100_000_000;
 
-    final SimGroup group;
+    final WorkloadGroup group;
     final Simulation simulation;
     final SplittableRandom random;
     final List<TreeEvent> events = new ArrayList<>();
@@ -38,8 +38,7 @@ final class OutboundGroup {
         double[] x = random.doubles(size + 1).toArray();
         SimDelay delay = (a, b) -> 1_000_000 + (long) (4_000_000 * Math.abs(x[a] - x[b]));
 
-        this.group =
-                new SimGroup(seed, settings, delay, SimGroup.BuilderFactory.of(settings.builder()), new CodecSizes());
+        this.group = new WorkloadGroup(seed, settings, delay, settings.builder()::create, new CodecSizes());
         this.simulation = group.simulation();
         group.useEdgeNodes(IntStream.range(0, Math.min(3, reachable)).boxed().toList());
         group.observe((now, node, event) -> {

@@ -353,7 +353,7 @@ class OutboundTransferSimulationTest {
                 "all have the content",
                 () -> members.outbound().stream()
                         .allMatch(client ->
-                                members.node(client).transfers().fetches().isCached(KEY)),
+                                Workloads.of(members.node(client)).fetches().isCached(KEY)),
                 Duration.ofSeconds(30));
         assertThat(members.group.origin().sentBytes()).as(members.rerun()).isEqualTo(FILE);
     }
@@ -377,7 +377,7 @@ class OutboundTransferSimulationTest {
         members.simulation.runFor(Duration.ofSeconds(5));
 
         for (int index : members.outbound()) {
-            SimSubscriber.StreamProgress reading = members.node(index)
+            SimSubscriber.StreamProgress reading = Workloads.of(members.node(index))
                     .live()
                     .subscriber(1)
                     .orElseThrow()

@@ -45,8 +45,8 @@ class OverloadSimulationTest {
     @MethodSource("seeds")
     void starvedMembersFormATreeAndKeepIt(long seed) {
         SimGroupSettings settings = SimGroups.settings(4);
-        SimGroup group = new SimGroup(
-                seed, settings, (a, b) -> 100_000, SimGroup.BuilderFactory.nice(settings.nice()), new CodecSizes());
+        WorkloadGroup group =
+                new WorkloadGroup(seed, settings, (a, b) -> 100_000, SimGroups.nice(settings.nice()), new CodecSizes());
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < MEMBERS; i++) {
@@ -78,7 +78,7 @@ class OverloadSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void edgeNodesThatStartStarvedAndBeforeTheirSeedAllJoin(long seed) {
-        SimGroup group = SimGroups.withNice(seed, 4);
+        WorkloadGroup group = SimGroups.withNice(seed, 4);
         group.useEdgeNodes(List.of(0));
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
@@ -101,7 +101,7 @@ class OverloadSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aStarvedSuccessorDoesNotDeposeAHealthyRoot(long seed) {
-        SimGroup group =
+        WorkloadGroup group =
                 SimGroups.grown(SimGroups.withNice(seed, 4), 16, Duration.ofSeconds(2), 1, Duration.ofSeconds(10));
         NodeId successor = group.node(0)
                 .orElseThrow()

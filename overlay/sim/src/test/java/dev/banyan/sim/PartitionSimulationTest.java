@@ -30,7 +30,7 @@ class PartitionSimulationTest {
     @MethodSource("seeds")
     @Tag("long")
     void afterAPartitionOfThirtySecondsThereIsOneRootAndEverybodyGetsTheFile(long seed) {
-        SimGroup group = SimGroups.withNice(seed, 4);
+        WorkloadGroup group = SimGroups.withNice(seed, 4);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < MEMBERS; i++) {
@@ -64,7 +64,7 @@ class PartitionSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void duringAPartitionBothSidesHaveATreeThoughRanksAndAgesDiffer(long seed) {
-        SimGroup group = SimGroups.withNice(seed, 4);
+        WorkloadGroup group = SimGroups.withNice(seed, 4);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         int members = 8;
@@ -93,11 +93,11 @@ class PartitionSimulationTest {
         assertThat(group.treeDefect()).as(SimGroups.rerun(simulation)).isEmpty();
     }
 
-    private static List<String> rootsOf(SimGroup group, List<Integer> side) {
+    private static List<String> rootsOf(WorkloadGroup group, List<Integer> side) {
         return side.stream().map(i -> rootOf(group, i)).distinct().toList();
     }
 
-    private static String rootOf(SimGroup group, int index) {
+    private static String rootOf(WorkloadGroup group, int index) {
         return group.node(index)
                 .map(node -> node.attachment())
                 .filter(Attachment::isAttached)
@@ -106,7 +106,7 @@ class PartitionSimulationTest {
                 .orElse("none");
     }
 
-    private static boolean done(SimGroup group, TransferId id) {
+    private static boolean done(WorkloadGroup group, TransferId id) {
         return group.treeDefect().isEmpty()
                 && group.alive().stream()
                         .allMatch(n -> n.transfers()

@@ -41,25 +41,27 @@ class PatternSimulationTest {
         return new TopicFilter(pattern).key();
     }
 
-    private static SimGroup grown(long seed) {
+    private static WorkloadGroup grown(long seed) {
         return SimGroups.grownOnUplinks(SimGroups.atFirstPlaces(seed, 2), MEMBERS, 40_000_000);
     }
 
-    private static SimNode node(SimGroup group, int index) {
+    private static SimNode node(WorkloadGroup group, int index) {
         return group.node(index).orElseThrow();
     }
 
-    private static SimSubscriber subscribed(SimGroup group, int index, long number, String key, SlowPolicy policy) {
+    private static SimSubscriber subscribed(
+            WorkloadGroup group, int index, long number, String key, SlowPolicy policy) {
         group.subscribe(index, number, key, StartAt.LATEST, policy);
         Simulation simulation = group.simulation();
         simulation.runUntil(
-                () -> node(group, index)
+                () -> Workloads.of(node(group, index))
                         .live()
                         .subscriber(number)
                         .filter(s -> s.readySinceNanos() >= 0)
                         .isPresent(),
                 simulation.nowNanos() + Duration.ofSeconds(5).toNanos());
-        SimSubscriber subscriber = node(group, index).live().subscriber(number).orElseThrow();
+        SimSubscriber subscriber =
+                Workloads.of(node(group, index)).live().subscriber(number).orElseThrow();
         assertThat(subscriber.readySinceNanos()).isNotNegative();
         return subscriber;
     }
@@ -73,7 +75,7 @@ class PatternSimulationTest {
     }
 
     /** The node and its ancestors. */
-    private static Set<NodeId> pathToRoot(SimGroup group, int index) {
+    private static Set<NodeId> pathToRoot(WorkloadGroup group, int index) {
         Set<NodeId> path = new TreeSet<>();
         Optional<SimNode> at = group.node(index);
         while (at.isPresent() && path.add(at.get().id())) {
@@ -85,7 +87,7 @@ class PatternSimulationTest {
     @ParameterizedTest
     @MethodSource("someSeeds")
     void onlyThePathToAMatchingSubscriberCarriesData(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         int matching = 1 + (int) (seed % (MEMBERS - 1));
         for (int i = 0; i < MEMBERS; i++) {
             subscribed(group, i, 1, key(i % 2 == 0 ? "news.>" : "prices.*.*"), SlowPolicy.DEMOTE);
@@ -100,7 +102,7 @@ class PatternSimulationTest {
         assertComplete(subscriber, stream, 100);
         Set<NodeId> path = pathToRoot(group, matching);
         for (int i = 1; i < MEMBERS; i++) {
-            assertThat(node(group, i).live().receivedBytes())
+            assertThat(Workloads.of(node(group, i)).live().receivedBytes())
                     .as("node %d", i)
                     .isEqualTo(path.contains(node(group, i).id()) ? 100L * (1000 + MessageBoundaries.HEADER_BYTES) : 0);
         }
@@ -109,12 +111,12 @@ class PatternSimulationTest {
         group.unsubscribe(matching, 3);
         group.simulation().runFor(Duration.ofSeconds(1));
         long before = group.alive().stream()
-                .mapToLong(node -> node.live().receivedBytes())
+                .mapToLong(node -> Workloads.of(node).live().receivedBytes())
                 .sum();
         group.publish(stream, 100, 1000, false);
         group.simulation().runFor(Duration.ofSeconds(2));
         assertThat(group.alive().stream()
-                        .mapToLong(node -> node.live().receivedBytes())
+                        .mapToLong(node -> Workloads.of(node).live().receivedBytes())
                         .sum())
                 .isEqualTo(before);
     }
@@ -122,7 +124,7 @@ class PatternSimulationTest {
     @ParameterizedTest
     @MethodSource("someSeeds")
     void aTopicThatLivesForOneMessageIsDeliveredCountedExactlyAndForgotten(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         SplittableRandom random = new SplittableRandom(seed);
         List<SimSubscriber> subscribers = new ArrayList<>();
         for (int index : List.of((int) (seed % 5), 7, 11)) {
@@ -146,13 +148,14 @@ class PatternSimulationTest {
                     .containsExactly(3);
         }
         assertThat(group.alive())
-                .allSatisfy(node ->
-                        assertThat(node.live().inspection().core().topics()).isEmpty());
+                .allSatisfy(node -> assertThat(
+                                Workloads.of(node).live().inspection().core().topics())
+                        .isEmpty());
     }
 
     @Test
     void aBlockingSubscriberStallsThePublisherAndMissesNothing() {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withLittleMemory(1, 2, false), MEMBERS, 40_000_000);
+        WorkloadGroup group = SimGroups.grownOnUplinks(SimGroups.withLittleMemory(1, 2, false), MEMBERS, 40_000_000);
         SimSubscriber subscriber = subscribed(group, 11, 1, key("prices.>"), SlowPolicy.BLOCK);
         group.setConsumeRate(11, 1, 0);
         StreamId stream = group.openPublisher(5, "prices.eur", 1);
@@ -168,7 +171,7 @@ class PatternSimulationTest {
     @ParameterizedTest
     @MethodSource("someSeeds")
     void theDeathOfARelayLosesNothingOfOldOrNewTopics(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         int leaf = IntStream.range(0, MEMBERS)
                 .filter(index -> pathToRoot(group, index).size() > 2)
                 .max()
@@ -192,7 +195,7 @@ class PatternSimulationTest {
     @MethodSource("seeds")
     void everySubscriberGetsAllOrAGapAndEveryPublisherTrueReceiptsWhateverHappens(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        SimGroup group = SimGroups.withLittleMemory(seed, 1 + random.nextInt(4), seed % 5 == 0);
+        WorkloadGroup group = SimGroups.withLittleMemory(seed, 1 + random.nextInt(4), seed % 5 == 0);
         List<String> subscribable =
                 List.of(key("prices.*"), key("prices.>"), key("*.eur"), key(">"), "prices.eur", "news");
         new StreamStorm(seed, group, TOPICS, subscribable)

@@ -15,7 +15,7 @@ class PlannedSimulationTest {
         return SimGroups.seeds(8).limit(8);
     }
 
-    private static SimGroup grown(long seed, int members, int fanOut) {
+    private static WorkloadGroup grown(long seed, int members, int fanOut) {
         return SimGroups.grown(
                 SimGroups.withPlanned(seed, fanOut), members, Duration.ofSeconds(5), 0, Duration.ofSeconds(30));
     }
@@ -29,7 +29,7 @@ class PlannedSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void oneTreeSpansTheLivingAfterThePlannerAndATenthDied(long seed) {
-        SimGroup group = grown(seed, 60, 4);
+        WorkloadGroup group = grown(seed, 60, 4);
         group.crash(0);
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 6; i++) {

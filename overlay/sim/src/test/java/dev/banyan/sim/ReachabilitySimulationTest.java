@@ -42,7 +42,7 @@ class ReachabilitySimulationTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5, 8, 12, 24})
     void membersThatReachOnlyTheHubWaitForOneDialTimeoutInAll(int members) {
-        SimGroup group = SimGroups.withNice(members, 4);
+        WorkloadGroup group = SimGroups.withNice(members, 4);
         group.useEdgeNodes(List.of(0));
         group.setReachability((from, to) -> from == 0 || to == 0);
         IntStream.rangeClosed(0, members).forEach(index -> group.join(index, 0));
@@ -64,7 +64,7 @@ class ReachabilitySimulationTest {
         SplittableRandom random = new SplittableRandom(seed);
         int cores = 1 + random.nextInt(3);
         int size = 6 + random.nextInt(15);
-        SimGroup group = SimGroups.withNice(seed, 4);
+        WorkloadGroup group = SimGroups.withNice(seed, 4);
         group.useEdgeNodes(IntStream.range(0, cores).boxed().toList());
         group.setReachability(firewalls(random, cores, size));
         IntStream.range(0, size)

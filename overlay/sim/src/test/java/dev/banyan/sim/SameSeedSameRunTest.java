@@ -19,7 +19,7 @@ class SameSeedSameRunTest {
 
     /** A run with every kind of fault, as one line. */
     private static String run(long seed) {
-        SimGroup group = SimGroups.withNice(seed, 3);
+        WorkloadGroup group = SimGroups.withNice(seed, 3);
         var simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 16; i++) {

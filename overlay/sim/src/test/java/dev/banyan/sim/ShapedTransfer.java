@@ -22,7 +22,7 @@ final class ShapedTransfer {
     private static final Duration STEP = Duration.ofMillis(50);
     private static final int SEGMENT_BYTES = 1448;
 
-    final SimGroup group;
+    final WorkloadGroup group;
     private final NetworkShape shape;
     private final Config config;
     private TransferId id;
@@ -43,11 +43,11 @@ final class ShapedTransfer {
                 new SimSettings.LinkBuffers(usual.sendBytes(), 8 << 10, window, usual.expressBytes()));
         config = ConfigFactory.parseString(overrides).withFallback(ConfigFactory.load());
         SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), FAN_OUT, network);
-        group = new SimGroup(
+        group = new WorkloadGroup(
                 seed,
                 settings,
                 (a, b) -> shape.delay(a, b).toNanos(),
-                SimGroup.BuilderFactory.nice(settings.nice()),
+                SimGroups.nice(settings.nice()),
                 new CodecSizes());
         if (dialableCount < shape.hosts().size()) {
             group.useEdgeNodes(List.of(0));

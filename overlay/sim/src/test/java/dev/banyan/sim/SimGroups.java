@@ -8,6 +8,8 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.tree.Cases;
 import dev.banyan.tree.config.Section;
+import dev.banyan.tree.nice.Nice;
+import dev.banyan.tree.nice.NiceSettings;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.TreeProtocol;
@@ -49,16 +51,16 @@ final class SimGroups {
         return "seed=" + simulation.seed() + "; run again: " + command(test, simulation.seed());
     }
 
-    static SimPublisher publisher(SimGroup group, StreamId stream) {
-        return group.node(stream.publisher())
-                .orElseThrow()
+    static SimPublisher publisher(WorkloadGroup group, StreamId stream) {
+        return Workloads.of(group.node(stream.publisher()).orElseThrow())
                 .live()
                 .publisher(stream)
                 .orElseThrow();
     }
 
     /** Lets so many join by chance within that time, node 0 at once, and goes on until {@code until}. */
-    static SimGroup grown(SimGroup group, int members, Duration joins, int preferenceOfTheFirst, Duration until) {
+    static WorkloadGroup grown(
+            WorkloadGroup group, int members, Duration joins, int preferenceOfTheFirst, Duration until) {
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(simulation.seed());
         for (int i = 0; i < members; i++) {
@@ -73,14 +75,14 @@ final class SimGroups {
     }
 
     /** As {@link #grown}, within 4 s, with that uplink in bits per second for everybody. */
-    static SimGroup grownOnUplinks(SimGroup group, int members, long uplink) {
+    static WorkloadGroup grownOnUplinks(WorkloadGroup group, int members, long uplink) {
         for (int i = 0; i < members; i++) {
             group.simulation().limitUplink(i, uplink);
         }
         return grown(group, members, Duration.ofSeconds(4), 1, Duration.ofSeconds(10));
     }
 
-    static void becomesOneTree(SimGroup group, Duration within) {
+    static void becomesOneTree(WorkloadGroup group, Duration within) {
         Simulation simulation = group.simulation();
         long limit = simulation.nowNanos() + within.toNanos();
         while (group.treeDefect().isPresent() && simulation.nowNanos() < limit) {
@@ -112,6 +114,11 @@ final class SimGroups {
         return SimGroupSettings.from(Section.at(CONFIG, "banyan"), fanOut);
     }
 
+    /** Builders that run the {@link Nice} clustering protocol. */
+    static SimGroup.BuilderFactory nice(NiceSettings settings) {
+        return (self, random) -> new Nice(self.id(), settings, random);
+    }
+
     /** Nodes on a random plane, 1 to 150 ms apart. */
     static SimDelay plane(long seed) {
         SplittableRandom random = new SplittableRandom(seed * 7919);
@@ -120,29 +127,29 @@ final class SimGroups {
         return (a, b) -> 1_000_000 + (long) (100_000_000 * StrictMath.hypot(x[a] - x[b], y[a] - y[b]));
     }
 
-    static SimGroup withoutBuilder(long seed, int fanOut) {
-        SimGroup group =
-                new SimGroup(seed, settings(fanOut), plane(seed), (id, random) -> new NoBuilder(), new CodecSizes());
+    static WorkloadGroup withoutBuilder(long seed, int fanOut) {
+        WorkloadGroup group = new WorkloadGroup(
+                seed, settings(fanOut), plane(seed), (id, random) -> new NoBuilder(), new CodecSizes());
         group.simulation().setRerunCommand(command(CALLER.getCallerClass(), seed));
         return group;
     }
 
     /** As {@link #withoutBuilder}, but everybody is as far from everybody. */
-    static SimGroup equidistant(long seed, int fanOut) {
+    static WorkloadGroup equidistant(long seed, int fanOut) {
         return equidistant(seed, fanOut, network -> network);
     }
 
     /** As {@link #equidistant(long, int)} on a changed network. */
-    static SimGroup equidistant(long seed, int fanOut, UnaryOperator<SimSettings> network) {
+    static WorkloadGroup equidistant(long seed, int fanOut, UnaryOperator<SimSettings> network) {
         SimGroupSettings settings = onNetwork(settings(fanOut), network);
-        SimGroup group =
-                new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
+        WorkloadGroup group = new WorkloadGroup(
+                seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
         group.simulation().setRerunCommand(command(CALLER.getCallerClass(), seed));
         return group;
     }
 
     /** As {@link #withNice}, where each datagram is lost with that probability. */
-    static SimGroup losingDatagrams(long seed, int fanOut, double loss) {
+    static WorkloadGroup losingDatagrams(long seed, int fanOut, double loss) {
         SimGroupSettings settings = onNetwork(
                 settings(fanOut),
                 n -> new SimSettings(
@@ -152,96 +159,87 @@ final class SimGroups {
 
     private static SimGroupSettings onNetwork(SimGroupSettings s, UnaryOperator<SimSettings> network) {
         return new SimGroupSettings(
-                s.fanOut(),
-                s.attach(),
-                s.builder(),
-                s.liveness(),
-                s.group(),
-                s.transfers(),
-                network.apply(s.network()),
-                s.membershipDelay(),
-                s.contactsEvery());
+                s.fanOut(), s.attach(), s.builder(), s.liveness(), s.group(), network.apply(s.network()));
     }
 
     /**
      * As {@link #equidistant(long, int)}, but members keep the first place that they get. To look for better ones is most of what a simulation of
      * thousands takes.
      */
-    static SimGroup atFirstPlaces(long seed, int fanOut) {
+    static WorkloadGroup atFirstPlaces(long seed, int fanOut) {
         Config config = CONFIG.withValue("banyan.tree.attach.improve-minimum", ConfigValueFactory.fromAnyRef("1h"));
         SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), fanOut);
-        SimGroup group =
-                new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
+        WorkloadGroup group = new WorkloadGroup(
+                seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
         group.simulation().setRerunCommand(command(CALLER.getCallerClass(), seed));
         return group;
     }
 
     /** Small windows and little memory for live streams, so that they are used up with few bytes. */
-    static SimGroup withLittleMemory(long seed, int fanOut, boolean nice) {
+    static WorkloadGroup withLittleMemory(long seed, int fanOut, boolean nice) {
         Config little = ConfigFactory.parseString(
                         "banyan.live { window = 256 KiB, frozen-window = 1 MiB, minimum-window = 8 KiB,"
                                 + " replay = 128 KiB, memory = 2 MiB, stream-limit = 32, slow-progress = 16 KiB }")
                 .withFallback(CONFIG);
         SimGroupSettings settings = SimGroupSettings.from(Section.at(little, "banyan"), fanOut);
-        SimGroup group = new SimGroup(
+        WorkloadGroup group = new WorkloadGroup(
                 seed,
                 settings,
                 plane(seed),
-                nice ? SimGroup.BuilderFactory.nice(settings.nice()) : (id, random) -> new NoBuilder(),
+                nice ? nice(settings.nice()) : (id, random) -> new NoBuilder(),
                 new CodecSizes());
         group.simulation().setRerunCommand(command(CALLER.getCallerClass(), seed));
         return group;
     }
 
     /** As {@link #equidistant(long, int)}, with these settings of {@code banyan.live}. */
-    static SimGroup withLive(long seed, int fanOut, String live) {
+    static WorkloadGroup withLive(long seed, int fanOut, String live) {
         return withSettings(seed, fanOut, "banyan.live {" + live + "}", CALLER.getCallerClass());
     }
 
     /** As {@link #equidistant(long, int)}, with these settings. */
-    static SimGroup withSettings(long seed, int fanOut, String overrides) {
+    static WorkloadGroup withSettings(long seed, int fanOut, String overrides) {
         return withSettings(seed, fanOut, overrides, CALLER.getCallerClass());
     }
 
-    private static SimGroup withSettings(long seed, int fanOut, String overrides, Class<?> test) {
+    private static WorkloadGroup withSettings(long seed, int fanOut, String overrides, Class<?> test) {
         SimGroupSettings settings = PARSED.computeIfAbsent(fanOut + overrides, key -> {
             Config config = ConfigFactory.parseString(overrides).withFallback(CONFIG);
             return SimGroupSettings.from(Section.at(config, "banyan"), fanOut);
         });
-        SimGroup group =
-                new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
+        WorkloadGroup group = new WorkloadGroup(
+                seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
         group.simulation().setRerunCommand(command(test, seed));
         return group;
     }
 
-    static SimGroup withNice(long seed, int fanOut) {
+    static WorkloadGroup withNice(long seed, int fanOut) {
         return withNice(seed, settings(fanOut), CALLER.getCallerClass());
     }
 
     /** As {@link #withNice}, where the source sends further copies only for repairs. */
-    static SimGroup withOneSourceCopy(long seed, int fanOut) {
+    static WorkloadGroup withOneSourceCopy(long seed, int fanOut) {
         Config config = CONFIG.withValue("banyan.bulk.max-source-copies", ConfigValueFactory.fromAnyRef(1));
         return withNice(seed, SimGroupSettings.from(Section.at(config, "banyan"), fanOut), CALLER.getCallerClass());
     }
 
     /** As {@link #withNice}, where finished transfers are offered for so long. */
-    static SimGroup keeping(long seed, int fanOut, Duration keep) {
+    static WorkloadGroup keeping(long seed, int fanOut, Duration keep) {
         Config config = CONFIG.withValue("banyan.bulk.keep", ConfigValueFactory.fromAnyRef(keep.toMillis() + "ms"));
         return withNice(seed, SimGroupSettings.from(Section.at(config, "banyan"), fanOut), CALLER.getCallerClass());
     }
 
-    private static SimGroup withNice(long seed, SimGroupSettings settings, Class<?> test) {
-        SimGroup group = new SimGroup(
-                seed, settings, plane(seed), SimGroup.BuilderFactory.nice(settings.nice()), new CodecSizes());
+    private static WorkloadGroup withNice(long seed, SimGroupSettings settings, Class<?> test) {
+        WorkloadGroup group = new WorkloadGroup(seed, settings, plane(seed), nice(settings.nice()), new CodecSizes());
         group.simulation().setRerunCommand(command(test, seed));
         return group;
     }
 
-    static SimGroup withPlanned(long seed, int fanOut) {
+    static WorkloadGroup withPlanned(long seed, int fanOut) {
         Config planned = CONFIG.withValue("banyan.tree.protocol", ConfigValueFactory.fromAnyRef("planned"));
         SimGroupSettings settings = SimGroupSettings.from(Section.at(planned, "banyan"), fanOut);
-        SimGroup group = new SimGroup(
-                seed, settings, plane(seed), SimGroup.BuilderFactory.of(settings.builder()), new CodecSizes());
+        WorkloadGroup group =
+                new WorkloadGroup(seed, settings, plane(seed), settings.builder()::create, new CodecSizes());
         group.simulation().setRerunCommand(command(CALLER.getCallerClass(), seed));
         return group;
     }

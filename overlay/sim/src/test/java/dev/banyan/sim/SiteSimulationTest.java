@@ -277,7 +277,7 @@ class SiteSimulationTest {
                     int member = (first + turn * step) % 3;
                     sited.group.requestContent(member, key);
                     sited.await(
-                            () -> sited.node(member).transfers().fetches().isCached(key),
+                            () -> Workloads.of(sited.node(member)).fetches().isCached(key),
                             Duration.ofSeconds(5),
                             () -> member + " lacks " + key);
                 }
@@ -307,7 +307,7 @@ class SiteSimulationTest {
 
     private static void awaitCached(SitedGroup sited, List<Integer> members) {
         Supplier<List<Integer>> lacking = () -> members.stream()
-                .filter(member -> !sited.node(member).transfers().fetches().isCached("key"))
+                .filter(member -> !Workloads.of(sited.node(member)).fetches().isCached("key"))
                 .toList();
         sited.await(() -> lacking.get().isEmpty(), Duration.ofSeconds(40), () -> lacking.get() + " lack the content");
     }
@@ -364,7 +364,7 @@ class SiteSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void noSitesAreInferredOnAUniformOrAScatteredNetwork(long seed) {
-        for (SimGroup group : List.of(
+        for (WorkloadGroup group : List.of(
                 SimGroups.equidistant(seed, 4),
                 SimGroups.withNice(seed, 4),
                 new SitedGroup(seed, 1, 3, 30).unlabelled().group)) {

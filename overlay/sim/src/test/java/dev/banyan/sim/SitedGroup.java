@@ -21,7 +21,7 @@ final class SitedGroup {
     static final long UPLINK = 100_000_000;
 
     final SimSites sites;
-    final SimGroup group;
+    final WorkloadGroup group;
     final Simulation simulation;
     final SplittableRandom random;
     final int members;
@@ -32,7 +32,8 @@ final class SitedGroup {
         this.random = new SplittableRandom(seed);
         Config config = ConfigFactory.parseString(settings).withFallback(ConfigFactory.load());
         SimGroupSettings parsed = SimGroupSettings.from(Section.at(config, "banyan"), 4);
-        this.group = sites.newGroup(seed, parsed, new CodecSizes(), UPLINK);
+        this.group = new WorkloadGroup(seed, parsed, sites::oneWayNanos, parsed.builder()::create, new CodecSizes());
+        sites.applyTo(group, UPLINK);
         this.simulation = group.simulation();
     }
 

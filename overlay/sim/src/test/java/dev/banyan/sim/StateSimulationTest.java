@@ -39,12 +39,12 @@ class StateSimulationTest {
 
     /** What each living member knows, and what each has written last. */
     private static final class Book implements SimValues {
-        private final SimGroup group;
+        private final WorkloadGroup group;
         private final Map<NodeId, Map<String, String>> known = new TreeMap<>();
         private final Map<NodeId, String> written = new TreeMap<>();
         private int numbers;
 
-        Book(SimGroup group) {
+        Book(WorkloadGroup group) {
             this.group = group;
             group.watchValues(this);
         }
@@ -128,7 +128,7 @@ class StateSimulationTest {
                 .isEmpty();
     }
 
-    private static SimGroup grown(long seed, int members) {
+    private static WorkloadGroup grown(long seed, int members) {
         return SimGroups.grown(
                 SimGroups.withoutBuilder(seed, 4), members, Duration.ofSeconds(4), 1, Duration.ofSeconds(10));
     }
@@ -138,7 +138,7 @@ class StateSimulationTest {
     @Tag("long")
     void allKnowTheLatestOfAllAfterCrashesRestartsFreezesAndAPartition(long seed) {
         int members = Integer.getInteger("banyan.storm.members", 40);
-        SimGroup group = grown(seed, members);
+        WorkloadGroup group = grown(seed, members);
         Simulation simulation = group.simulation();
         Book book = new Book(group);
         SplittableRandom random = new SplittableRandom(seed);
@@ -193,7 +193,7 @@ class StateSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aPartitionThatOutlastsTheGraceTimeRevivesNobodyAndLosesNothing(long seed) {
-        SimGroup group = grown(seed, 20);
+        WorkloadGroup group = grown(seed, 20);
         Simulation simulation = group.simulation();
         Book book = new Book(group);
         SimPartition partition = cutInTwoWhenAllKnowAll(book, simulation);
@@ -209,7 +209,7 @@ class StateSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void whoStartsAgainWhileTheGroupIsCutInTwoIsKnownWhetherItLivesAfterwardsOrNot(long seed) {
-        SimGroup group = grown(seed, 20);
+        WorkloadGroup group = grown(seed, 20);
         Simulation simulation = group.simulation();
         Book book = new Book(group);
         SimPartition partition = cutInTwoWhenAllKnowAll(book, simulation);
@@ -257,7 +257,7 @@ class StateSimulationTest {
     @Test
     void oneChangeIsOneMessageForEachMemberAndNothingIsSaidWhileNothingChanges(TestReporter reporter) {
         int members = Integer.getInteger("banyan.members", 200);
-        SimGroup group = large(members);
+        WorkloadGroup group = large(members);
         Audience audience = new Audience("n" + members / 2);
         group.watchValues(audience);
         becomeIdle(group);
@@ -280,7 +280,7 @@ class StateSimulationTest {
         assertThat(change).isLessThanOrEqualTo((long) (1.2 * members));
         assertThat(audience.members).isEqualTo(members);
         if (members > FEW) {
-            SimGroup few = large(FEW);
+            WorkloadGroup few = large(FEW);
             allWrite(few, FEW, value);
             becomeIdle(few);
             double idleBytesOfFew = bytesPerMemberAndSecond(few);
@@ -292,18 +292,18 @@ class StateSimulationTest {
         }
     }
 
-    private static void becomeIdle(SimGroup group) {
+    private static void becomeIdle(WorkloadGroup group) {
         group.simulation().runFor(Duration.ofSeconds(25));
         assertThat(group.alive()).allMatch(node -> node.attachment().isIdle());
     }
 
-    private static SimGroup large(int members) {
+    private static WorkloadGroup large(int members) {
         return SimGroups.grown(
                 SimGroups.atFirstPlaces(1, 8), members, Duration.ofSeconds(20), 1, Duration.ofSeconds(40));
     }
 
     /** Within ten seconds; then all have heard all. */
-    private static void allWrite(SimGroup group, int members, Optional<Value> value) {
+    private static void allWrite(WorkloadGroup group, int members, Optional<Value> value) {
         Simulation simulation = group.simulation();
         long begin = simulation.nowNanos();
         for (int i = 0; i < members; i++) {
@@ -313,13 +313,13 @@ class StateSimulationTest {
         simulation.runFor(Duration.ofSeconds(20));
     }
 
-    private static double bytesPerMemberAndSecond(SimGroup group) {
+    private static double bytesPerMemberAndSecond(WorkloadGroup group) {
         long before = bytes(group);
         group.simulation().runFor(Duration.ofSeconds(5));
         return (bytes(group) - before) / 5.0 / group.alive().size();
     }
 
-    private static long bytes(SimGroup group) {
+    private static long bytes(WorkloadGroup group) {
         SimMetrics metrics = group.simulation().metrics();
         return group.alive().stream()
                 .mapToInt(node -> SimNames.index(node.id()))
@@ -330,7 +330,7 @@ class StateSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aQuestionIsAnsweredByAllWhoLiveAndEndsInTimeWhoeverDies(long seed) {
-        SimGroup group = grown(seed, 40);
+        WorkloadGroup group = grown(seed, 40);
         Simulation simulation = group.simulation();
         TreeSet<String> answered = new TreeSet<>();
         List<Long> ends = new ArrayList<>();
@@ -377,7 +377,7 @@ class StateSimulationTest {
 
     @Test
     void aValueThatChangesAThousandTimesASecondIsTwentyMessagesForANeighbour() {
-        SimGroup group = grown(1, 10);
+        WorkloadGroup group = grown(1, 10);
         Simulation simulation = group.simulation();
         Book book = new Book(group);
         book.put(5);
@@ -393,13 +393,13 @@ class StateSimulationTest {
         agree(book, simulation, Duration.ofSeconds(2), false);
     }
 
-    private static long messagesWithinFiveSeconds(SimGroup group) {
+    private static long messagesWithinFiveSeconds(WorkloadGroup group) {
         long before = messages(group);
         group.simulation().runFor(Duration.ofSeconds(5));
         return messages(group) - before;
     }
 
-    private static long messages(SimGroup group) {
+    private static long messages(WorkloadGroup group) {
         return group.alive().stream()
                 .mapToLong(node ->
                         group.simulation().metrics().linkMessagesSent(SimNames.index(node.id()), SimWire.CONTROL))

@@ -27,8 +27,8 @@ class StreamScenarioTest {
     private static final long SUBSCRIPTION = 1;
 
     /** A group of which every member subscribes. */
-    private static SimGroup subscribed(int members, int fanOut) {
-        SimGroup group = SimGroups.equidistant(SEED, fanOut);
+    private static WorkloadGroup subscribed(int members, int fanOut) {
+        WorkloadGroup group = SimGroups.equidistant(SEED, fanOut);
         for (int i = 0; i < members; i++) {
             int index = i;
             group.simulation()
@@ -38,40 +38,43 @@ class StreamScenarioTest {
         for (int i = 0; i < members; i++) {
             group.subscribe(i, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
         }
-        until(group, Duration.ofSeconds(5), () -> group.alive().stream().allMatch(node -> node.isReadyFor(TOPIC)));
+        until(
+                group,
+                Duration.ofSeconds(5),
+                () -> group.alive().stream().allMatch(node -> Workloads.of(node).isReadyFor(TOPIC)));
         // A root waits for the grace before it believes that its roster is whole.
         group.simulation().runFor(Duration.ofSeconds(3));
         return group;
     }
 
-    private static void until(SimGroup group, Duration within, BooleanSupplier condition) {
+    private static void until(WorkloadGroup group, Duration within, BooleanSupplier condition) {
         Simulation simulation = group.simulation();
         simulation.runUntil(condition, simulation.nowNanos() + within.toNanos());
         assertThat(condition.getAsBoolean()).as("within " + within).isTrue();
     }
 
-    private static SimNode node(SimGroup group, int index) {
+    private static SimNode node(WorkloadGroup group, int index) {
         return group.node(index).orElseThrow();
     }
 
-    private static SimSubscriber.StreamProgress reading(SimGroup group, int index, StreamId stream) {
+    private static SimSubscriber.StreamProgress reading(WorkloadGroup group, int index, StreamId stream) {
         SimSubscriber subscriber =
-                node(group, index).live().subscriber(SUBSCRIPTION).orElseThrow();
+                Workloads.of(node(group, index)).live().subscriber(SUBSCRIPTION).orElseThrow();
         return Optional.ofNullable(subscriber.progressByStream().get(stream))
                 .orElseGet(SimSubscriber.StreamProgress::new);
     }
 
-    private static StreamStatus status(SimGroup group, int index, StreamId stream) {
-        return node(group, index).live().inspection().status(stream);
+    private static StreamStatus status(WorkloadGroup group, int index, StreamId stream) {
+        return Workloads.of(node(group, index)).live().inspection().status(stream);
     }
 
-    private static boolean allHave(SimGroup group, StreamId stream, long number) {
+    private static boolean allHave(WorkloadGroup group, StreamId stream, long number) {
         return group.alive().stream()
                 .map(node -> SimNames.index(node.id()))
                 .allMatch(index -> reading(group, index, stream).lastNumber() >= number);
     }
 
-    private static void nobodyHasAGap(SimGroup group, StreamId stream) {
+    private static void nobodyHasAGap(WorkloadGroup group, StreamId stream) {
         for (SimNode node : group.alive()) {
             int index = SimNames.index(node.id());
             assertThat(reading(group, index, stream).gaps())
@@ -80,18 +83,18 @@ class StreamScenarioTest {
         }
     }
 
-    private static Optional<Integer> parentOf(SimGroup group, int index) {
+    private static Optional<Integer> parentOf(WorkloadGroup group, int index) {
         return node(group, index).attachment().parent().map(SimNames::index);
     }
 
-    private static List<Integer> childrenOf(SimGroup group, int index) {
+    private static List<Integer> childrenOf(WorkloadGroup group, int index) {
         return node(group, index).attachment().children().stream()
                 .map(SimNames::index)
                 .toList();
     }
 
     /** Somebody without children at the end of the longest path. */
-    private static int deepestLeaf(SimGroup group) {
+    private static int deepestLeaf(WorkloadGroup group) {
         int deepest = 0;
         int depth = -1;
         for (SimNode node : group.alive()) {
@@ -110,7 +113,7 @@ class StreamScenarioTest {
     }
 
     /** A stream of the root of which all have ten messages. */
-    private static StreamId publishingTen(SimGroup group) {
+    private static StreamId publishingTen(WorkloadGroup group) {
         StreamId stream = group.openPublisher(0, TOPIC, 1);
         group.publish(stream, 10, 1000, false);
         until(group, Duration.ofSeconds(5), () -> allHave(group, stream, 10));
@@ -119,7 +122,7 @@ class StreamScenarioTest {
 
     @Test
     void aMemberWhoseParentDiesWhileItMovesMissesNothingThoughTheRestRunsAhead() {
-        SimGroup group = subscribed(14, 2);
+        WorkloadGroup group = subscribed(14, 2);
         StreamId stream = group.openPublisher(0, TOPIC, 1);
         int victim = deepestLeaf(group);
         int parent = parentOf(group, victim).orElseThrow();
@@ -144,7 +147,7 @@ class StreamScenarioTest {
 
     @Test
     void whatOnlyOneChildOfADeadRootHasReachesAll() {
-        SimGroup group = subscribed(10, 2);
+        WorkloadGroup group = subscribed(10, 2);
         StreamId stream = group.openPublisher(0, TOPIC, 1);
         group.publish(stream, 100, 100, false);
         until(group, Duration.ofSeconds(5), () -> allHave(group, stream, 100));
@@ -166,7 +169,7 @@ class StreamScenarioTest {
         nobodyHasAGap(group, stream);
     }
 
-    private static boolean allEnded(SimGroup group, StreamId stream) {
+    private static boolean allEnded(WorkloadGroup group, StreamId stream) {
         return group.alive().stream()
                 .allMatch(node ->
                         reading(group, SimNames.index(node.id()), stream).ended());
@@ -174,7 +177,7 @@ class StreamScenarioTest {
 
     @Test
     void theStreamOfADeadPublisherEndsEverywhereWhereTheBestMemberIs() {
-        SimGroup group = subscribed(12, 2);
+        WorkloadGroup group = subscribed(12, 2);
         int leaf = deepestLeaf(group);
         int parent = parentOf(group, leaf).orElseThrow();
         StreamId stream = group.openPublisher(leaf, TOPIC, 1);
@@ -200,12 +203,12 @@ class StreamScenarioTest {
                 group,
                 Duration.ofSeconds(5),
                 () -> group.alive().stream()
-                        .allMatch(node -> node.live().inspection().status(stream) == null));
+                        .allMatch(node -> Workloads.of(node).live().inspection().status(stream) == null));
     }
 
     @Test
     void aFrozenLeafIsDemotedByItsParentAloneAndTheOthersGoOn() {
-        SimGroup group = subscribed(5, 1);
+        WorkloadGroup group = subscribed(5, 1);
         int leaf = deepestLeaf(group);
         int parent = parentOf(group, leaf).orElseThrow();
         StreamId stream = publishingTen(group);
@@ -213,7 +216,7 @@ class StreamScenarioTest {
         group.publish(stream, 60_000, 1000, false);
         group.simulation().runFor(Duration.ofSeconds(20));
         assertThat(reading(group, parent, stream).lastNumber()).isEqualTo(60_010);
-        assertThat(node(group, leaf)
+        assertThat(Workloads.of(node(group, leaf))
                         .live()
                         .subscriber(SUBSCRIPTION)
                         .orElseThrow()
@@ -221,7 +224,7 @@ class StreamScenarioTest {
                 .as("the leaf waits for its own subscriber no longer")
                 .isTrue();
         for (SimNode node : group.alive()) {
-            assertThat(node.live().events())
+            assertThat(Workloads.of(node).live().events())
                     .as(node.id().toString())
                     .noneMatch(event -> event instanceof LiveEffect.NeighbourDemoted);
         }
@@ -229,7 +232,7 @@ class StreamScenarioTest {
 
     @Test
     void aFrozenMemberIsDemotedByItsParentAloneAndTheOthersGoOn() {
-        SimGroup group = subscribed(5, 1);
+        WorkloadGroup group = subscribed(5, 1);
         int leaf = deepestLeaf(group);
         int parent = parentOf(group, leaf).orElseThrow();
         StreamId stream = publishingTen(group);
@@ -246,7 +249,7 @@ class StreamScenarioTest {
         NodeId frozen = node(group, leaf).id();
         for (SimNode node : group.alive()) {
             List<NodeId> demoted = new ArrayList<>();
-            for (LiveEffect event : node.live().events()) {
+            for (LiveEffect event : Workloads.of(node).live().events()) {
                 if (event instanceof LiveEffect.NeighbourDemoted d) {
                     demoted.add(d.neighbour());
                 }
@@ -262,7 +265,7 @@ class StreamScenarioTest {
 
     @Test
     void aSubscriberThatBlocksIsNamedByAllOnItsWayAndNobodyMissesAnything() {
-        SimGroup group = subscribed(8, 1);
+        WorkloadGroup group = subscribed(8, 1);
         int leaf = deepestLeaf(group);
         for (int i = 1; i <= 2; i++) {
             group.subscribe(leaf, SUBSCRIPTION + i, TOPIC, StartAt.LATEST, SlowPolicy.BLOCK);
@@ -291,9 +294,9 @@ class StreamScenarioTest {
         nobodyHasAGap(group, stream);
     }
 
-    private static List<NodeId> blocking(SimGroup group, int node) {
+    private static List<NodeId> blocking(WorkloadGroup group, int node) {
         List<NodeId> named = new ArrayList<>();
-        for (LiveEffect event : node(group, node).live().events()) {
+        for (LiveEffect event : Workloads.of(node(group, node)).live().events()) {
             if (event instanceof LiveEffect.BlockedByReceiver blocks) {
                 named.add(blocks.receiver());
             }
@@ -303,7 +306,7 @@ class StreamScenarioTest {
 
     @Test
     void aMemberThatLeavesRightAfterItPublishedStaysUntilAllHaveThat() {
-        SimGroup group = subscribed(8, 2);
+        WorkloadGroup group = subscribed(8, 2);
         int index = deepestLeaf(group);
         group.simulation().limitUplink(index, 8_000_000);
         StreamId stream = group.openPublisher(index, TOPIC, 1);
@@ -316,7 +319,7 @@ class StreamScenarioTest {
 
     @Test
     void aPublisherThatClosesAtOnceStillGetsItsReceipts() {
-        SimGroup group = subscribed(8, 2);
+        WorkloadGroup group = subscribed(8, 2);
         StreamId stream = group.openPublisher(deepestLeaf(group), TOPIC, 1);
         group.publish(stream, 20, 1000, true);
         group.closePublisher(stream);
@@ -331,7 +334,7 @@ class StreamScenarioTest {
 
     @Test
     void twoStreamsThatCrossOnOneLinkBothMoveThoughBothLogsAreFull() {
-        SimGroup group = subscribed(2, 2);
+        WorkloadGroup group = subscribed(2, 2);
         StreamId down = group.openPublisher(0, TOPIC, 1);
         StreamId up = group.openPublisher(1, TOPIC, 1);
         group.simulation().limitUplink(0, 80_000_000);
@@ -345,7 +348,7 @@ class StreamScenarioTest {
 
     @Test
     void aPublisherThatIsStartedAgainUnderItsNameIsAnotherStream() {
-        SimGroup group = subscribed(8, 2);
+        WorkloadGroup group = subscribed(8, 2);
         int index = deepestLeaf(group);
         StreamId first = group.openPublisher(index, TOPIC, 1);
         group.publish(first, 50, 100, false);
@@ -369,7 +372,7 @@ class StreamScenarioTest {
 
     @Test
     void aThousandPublishersFitIntoTheMemoryOfANode() {
-        SimGroup group = subscribed(3, 2);
+        WorkloadGroup group = subscribed(3, 2);
         List<StreamId> streams = new ArrayList<>();
         for (int i = 1; i <= 1000; i++) {
             streams.add(group.openPublisher(i % 3, TOPIC, i));
@@ -383,7 +386,7 @@ class StreamScenarioTest {
 
     @Test
     void floorsMoveAndReceiptsComeWhileFiveJoinEverySecond() {
-        SimGroup group = subscribed(10, 4);
+        WorkloadGroup group = subscribed(10, 4);
         Simulation simulation = group.simulation();
         StreamId stream = group.openPublisher(0, TOPIC, 1);
         long last = 0;
@@ -407,7 +410,7 @@ class StreamScenarioTest {
 
     @Test
     void aPartitionThatHealsLeavesNamedGapsAndNothingTwice() {
-        SimGroup group = subscribed(10, 2);
+        WorkloadGroup group = subscribed(10, 2);
         Simulation simulation = group.simulation();
         StreamId stream = group.openPublisher(0, TOPIC, 1);
         group.publish(stream, 100, 1000, false);

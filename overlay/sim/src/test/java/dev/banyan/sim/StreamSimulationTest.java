@@ -32,11 +32,11 @@ class StreamSimulationTest {
         return SimGroups.seeds(500).filter(seed -> seed % 25 == 1 || Long.getLong("banyan.seed") != null);
     }
 
-    private static SimGroup grown(long seed, int fanOut) {
+    private static WorkloadGroup grown(long seed, int fanOut) {
         return SimGroups.grownOnUplinks(SimGroups.withNice(seed, fanOut), MEMBERS, UPLINK);
     }
 
-    private static void everybodySubscribes(SimGroup group) {
+    private static void everybodySubscribes(WorkloadGroup group) {
         for (SimNode node : group.alive()) {
             group.subscribe(SimNames.index(node.id()), 1, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
         }
@@ -48,13 +48,13 @@ class StreamSimulationTest {
     }
 
     private static boolean isReady(SimNode node) {
-        return node.live().subscribers().stream().allMatch(s -> s.readySinceNanos() >= 0);
+        return Workloads.of(node).live().subscribers().stream().allMatch(s -> s.readySinceNanos() >= 0);
     }
 
-    private static List<String> lacking(SimGroup group, StreamId stream) {
+    private static List<String> lacking(WorkloadGroup group, StreamId stream) {
         List<String> lacking = new ArrayList<>();
         for (SimNode node : group.alive()) {
-            for (SimSubscriber subscriber : node.live().subscribers()) {
+            for (SimSubscriber subscriber : Workloads.of(node).live().subscribers()) {
                 SimSubscriber.StreamProgress reading =
                         subscriber.progressByStream().get(stream);
                 boolean publisherLives = group.node(stream.publisher()).isPresent();
@@ -63,14 +63,14 @@ class StreamSimulationTest {
                         : reading == null || reading.ended();
                 if (!done) {
                     lacking.add(node.id() + " " + (reading == null ? "nothing" : "up to " + reading.lastNumber()) + " "
-                            + node.live().inspection().status(stream));
+                            + Workloads.of(node).live().inspection().status(stream));
                 }
             }
         }
         return lacking;
     }
 
-    private static void everybodyGetsAll(SimGroup group, StreamId stream, Duration within) {
+    private static void everybodyGetsAll(WorkloadGroup group, StreamId stream, Duration within) {
         Simulation simulation = group.simulation();
         long limit = simulation.nowNanos() + within.toNanos();
         while (!lacking(group, stream).isEmpty() && simulation.nowNanos() < limit) {
@@ -86,9 +86,9 @@ class StreamSimulationTest {
                 .isEmpty();
     }
 
-    private static void nobodyMissesAny(SimGroup group, StreamId stream) {
+    private static void nobodyMissesAny(WorkloadGroup group, StreamId stream) {
         for (SimNode node : group.alive()) {
-            for (SimSubscriber subscriber : node.live().subscribers()) {
+            for (SimSubscriber subscriber : Workloads.of(node).live().subscribers()) {
                 assertThat(subscriber.progressByStream().get(stream).gaps())
                         .as(SimGroups.rerun(group.simulation()) + " " + node.id())
                         .isEmpty();
@@ -99,7 +99,7 @@ class StreamSimulationTest {
     @ParameterizedTest
     @MethodSource("someSeeds")
     void everySubscriberGetsEveryMessageOnceAndThePublisherKnows(long seed) {
-        SimGroup group = grown(seed, 4);
+        WorkloadGroup group = grown(seed, 4);
         everybodySubscribes(group);
         StreamId stream = group.openPublisher((int) (seed % MEMBERS), TOPIC, 1);
         for (int i = 0; i < 20; i++) {
@@ -127,7 +127,7 @@ class StreamSimulationTest {
         boolean large = seed % 20 == 0;
         SplittableRandom random = new SplittableRandom(seed);
         int fanOut = 1 + random.nextInt(4);
-        SimGroup group =
+        WorkloadGroup group =
                 large ? SimGroups.withNice(seed, fanOut) : SimGroups.withLittleMemory(seed, fanOut, seed % 5 == 0);
         new StreamStorm(seed, group)
                 .begin(large ? MEMBERS : 4 + random.nextInt(4))

@@ -34,7 +34,7 @@ final class StreamStorm {
 
     private static final int MESSAGE_BYTES_MAX = 60_000;
 
-    private final SimGroup group;
+    private final WorkloadGroup group;
     private final Simulation simulation;
     private final SplittableRandom random;
     /** Decides what is closed, so that what else happens is the same whether anything is. */
@@ -53,12 +53,12 @@ final class StreamStorm {
 
     private int indexes;
 
-    StreamStorm(long seed, SimGroup group) {
+    StreamStorm(long seed, WorkloadGroup group) {
         this(seed, group, TOPICS, TOPICS);
     }
 
     /** @param subscribable names of topics and keys of patterns */
-    StreamStorm(long seed, SimGroup group, List<String> topics, List<String> subscribable) {
+    StreamStorm(long seed, WorkloadGroup group, List<String> topics, List<String> subscribable) {
         this.topics = topics;
         this.subscribable = subscribable;
         this.group = group;
@@ -111,7 +111,7 @@ final class StreamStorm {
             readyBefore.put(
                     stream,
                     group.alive().stream()
-                            .flatMap(node -> node.live().subscribers().stream())
+                            .flatMap(node -> Workloads.of(node).live().subscribers().stream())
                             .filter(subscriber -> subscriber.readySinceNanos() >= 0)
                             .toList());
         }
@@ -241,7 +241,7 @@ final class StreamStorm {
             if (simulation.isFrozen(index)) {
                 simulation.thaw(index);
             }
-            node.live().subscribers().forEach(s -> group.setConsumeRate(index, s.number, Long.MAX_VALUE));
+            Workloads.of(node).live().subscribers().forEach(s -> group.setConsumeRate(index, s.number, Long.MAX_VALUE));
         }
         long limit = simulation.nowNanos() + within.toNanos();
         while (!lacking().isEmpty() && simulation.nowNanos() < limit) {
@@ -259,10 +259,10 @@ final class StreamStorm {
 
     private void theRootCountsTheLivingAndNobodyElse() {
         long limit = simulation.nowNanos() + ROSTER_PATIENCE.toNanos();
-        while (!TreeShape.rosterDefect(group).isEmpty() && simulation.nowNanos() < limit) {
+        while (!group.rosterDefect().isEmpty() && simulation.nowNanos() < limit) {
             simulation.runFor(Duration.ofMillis(200));
         }
-        assertThat(TreeShape.rosterDefect(group))
+        assertThat(group.rosterDefect())
                 .as(SimGroups.rerun(simulation, StreamSimulationTest.class))
                 .isEmpty();
     }
@@ -271,7 +271,7 @@ final class StreamStorm {
     List<String> lacking() {
         List<String> lacking = new ArrayList<>();
         for (SimNode node : group.alive()) {
-            for (SimSubscriber subscriber : node.live().subscribers()) {
+            for (SimSubscriber subscriber : Workloads.of(node).live().subscribers()) {
                 if (!subscriber.wasTerminated()) {
                     subscriber
                             .progressByStream()
@@ -283,7 +283,7 @@ final class StreamStorm {
         }
         for (StreamId stream : streams) {
             group.node(stream.publisher())
-                    .flatMap(node -> node.live().publisher(stream))
+                    .flatMap(node -> Workloads.of(node).live().publisher(stream))
                     .filter(publisher -> publisher.waitingBytes() > 0 || !hasAllReceipts(publisher))
                     .filter(publisher -> publisher.failure().isEmpty())
                     .ifPresent(publisher -> lacking.add(stream + ": " + publisher.waitingBytes() + " bytes wait, "
@@ -324,6 +324,6 @@ final class StreamStorm {
                 ? Optional.empty()
                 : Optional.of(node.id() + " has " + stream + " up to " + reading.lastNumber() + " of "
                         + group.publishedCount(stream) + " "
-                        + node.live().inspection().status(stream));
+                        + Workloads.of(node).live().inspection().status(stream));
     }
 }

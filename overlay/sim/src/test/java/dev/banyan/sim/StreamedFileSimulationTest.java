@@ -35,12 +35,12 @@ class StreamedFileSimulationTest {
         return SimGroups.seeds(12);
     }
 
-    private static SimGroup grown(long seed) {
+    private static WorkloadGroup grown(long seed) {
         return SimGroups.grownOnUplinks(SimGroups.withNice(seed, 2 + (int) (seed % 3)), MEMBERS, UPLINK);
     }
 
     /** By the seed down the group's tree, or dealt to those of a plan. */
-    private static TransferId send(SimGroup group, int source, SimProducer producer) {
+    private static TransferId send(WorkloadGroup group, int source, SimProducer producer) {
         return group.send(source, producer, CHUNK, group.simulation().seed() % 2 == 0 ? 1 : 4);
     }
 
@@ -57,7 +57,7 @@ class StreamedFileSimulationTest {
                 .isPresent();
     }
 
-    private static List<String> without(SimGroup group, TransferId id, Predicate<SimNode> has) {
+    private static List<String> without(WorkloadGroup group, TransferId id, Predicate<SimNode> has) {
         return group.alive().stream()
                 .filter(has.negate())
                 .map(node -> node.id() + " "
@@ -65,7 +65,7 @@ class StreamedFileSimulationTest {
                 .toList();
     }
 
-    private static void everybodyGetsIt(SimGroup group, TransferId id, long fileBytes, Duration within) {
+    private static void everybodyGetsIt(WorkloadGroup group, TransferId id, long fileBytes, Duration within) {
         Simulation simulation = group.simulation();
         simulation.runUntil(
                 () -> group.alive().stream().allMatch(node -> hasFile(node, id, fileBytes)),
@@ -77,14 +77,14 @@ class StreamedFileSimulationTest {
                 .isEmpty();
     }
 
-    private static TransferOutcome outcome(SimGroup group, int source, TransferId id) {
+    private static TransferOutcome outcome(WorkloadGroup group, int source, TransferId id) {
         return group.node(source).orElseThrow().transfers().outcome(id).orElseThrow();
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     void everyMemberGetsAStreamOfAnyLengthAndTheSourceKnows(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         int chunks = 1 + (int) (seed % 7) * (int) (seed % 7);
         for (long fileBytes : List.of(0L, 1L, (long) chunks * CHUNK, (long) chunks * CHUNK + 1)) {
             TransferId id = send(group, (int) (seed % MEMBERS), producer(fileBytes));
@@ -101,7 +101,7 @@ class StreamedFileSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void allHaveWhatHasComeBeforeTheRestDoes(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         Simulation simulation = group.simulation();
         SimProducer.Stall stall = new SimProducer.Stall(30L * CHUNK, 60 * SECOND);
         TransferId id = send(group, 0, new SimProducer(FILE, MOST, RATE, Optional.of(stall), false));
@@ -127,7 +127,7 @@ class StreamedFileSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void everyLiveMemberGetsAllUnderCrashesFreezesFlapsAndJoins(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed * 17);
         SimProducer.Stall stall = new SimProducer.Stall(random.nextLong(FILE), random.nextLong(5 * SECOND));
@@ -150,7 +150,7 @@ class StreamedFileSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void bothSidesOfAPartitionHaveItOnceThatHeals(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         TransferId id = send(group, 0, producer(FILE));
@@ -167,7 +167,7 @@ class StreamedFileSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void whatBreaksOffEndsAtAllAndIsAFileNowhere(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         int source = random.nextInt(MEMBERS);
@@ -186,7 +186,7 @@ class StreamedFileSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void allOrNobodyHasItWhereItsSourceDies(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         Simulation simulation = group.simulation();
         TransferId id = send(group, 0, producer(FILE));
         simulation.runFor(Duration.ofMillis(3000 + seed * 37 % 2000));
@@ -206,7 +206,7 @@ class StreamedFileSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aFullDiskAndACorruptingRelayHarmNobodyElse(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         int full = 1 + random.nextInt(MEMBERS - 1);

@@ -32,11 +32,11 @@ class StripedTransferSimulationTest {
         return SimGroups.seeds(8);
     }
 
-    private static SimGroup grown(long seed) {
+    private static WorkloadGroup grown(long seed) {
         return SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), MEMBERS, UPLINK);
     }
 
-    private static boolean allHaveIt(SimGroup group, TransferId id) {
+    private static boolean allHaveIt(WorkloadGroup group, TransferId id) {
         return group.alive().stream()
                 .allMatch(node -> node.transfers()
                         .transfer(id)
@@ -45,7 +45,7 @@ class StripedTransferSimulationTest {
     }
 
     /** @return how long it took, in seconds */
-    private static double untilAllHaveIt(SimGroup group, TransferId id, Duration within) {
+    private static double untilAllHaveIt(WorkloadGroup group, TransferId id, Duration within) {
         Simulation simulation = group.simulation();
         long begin = simulation.nowNanos();
         while (!allHaveIt(group, id) && simulation.nowNanos() - begin < within.toNanos()) {
@@ -65,11 +65,11 @@ class StripedTransferSimulationTest {
         return transfer(node, id).core().stats();
     }
 
-    private static double sourceCopies(SimGroup group, TransferId id) {
+    private static double sourceCopies(WorkloadGroup group, TransferId id) {
         return (double) stats(group.node(0).orElseThrow(), id).sentBytes() / FILE;
     }
 
-    private static double wasted(SimGroup group, TransferId id) {
+    private static double wasted(WorkloadGroup group, TransferId id) {
         long wasted = 0;
         long received = 0;
         for (SimNode node : group.alive()) {
@@ -82,7 +82,7 @@ class StripedTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void reachesAllInLittleMoreThanTheTimeOfOneCopyAndLeavesTheSourceOnce(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);
         double seconds = untilAllHaveIt(group, id, Duration.ofSeconds(60));
         double bound = FILE * 8.0 / UPLINK;
@@ -97,7 +97,7 @@ class StripedTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void whoComesDuringATransferOrAfterItsEndTakesNothingMoreFromTheSource(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);
         while (arrived(group, id) < 0.5) {
             group.simulation().runFor(Duration.ofMillis(20));
@@ -119,7 +119,7 @@ class StripedTransferSimulationTest {
     void theSourceHardlySendsMoreWhenTwoMembersDieOnTheWay(long seed) {
         int members = 16;
         int chunk = 8 * CHUNK;
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), members, 4 * UPLINK);
+        WorkloadGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), members, 4 * UPLINK);
         SplittableRandom random = new SplittableRandom(seed);
         TransferId id = group.send(0, 256L * chunk, chunk, 3);
         for (double share : new double[] {0.35, 0.65}) {
@@ -138,7 +138,7 @@ class StripedTransferSimulationTest {
     }
 
     /** The part of the file that the receivers have on average. */
-    private static double arrived(SimGroup group, TransferId id) {
+    private static double arrived(WorkloadGroup group, TransferId id) {
         return group.alive().stream()
                 .skip(1)
                 .mapToDouble(node -> node.transfers()
@@ -154,7 +154,7 @@ class StripedTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void knownRatesDoNotSlowTheNextFileDown(long seed) {
-        SimGroup group = withKnownRates(seed);
+        WorkloadGroup group = withKnownRates(seed);
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);
         double seconds = untilAllHaveIt(group, id, Duration.ofSeconds(60));
         double bound = FILE * 8.0 / UPLINK;
@@ -178,7 +178,7 @@ class StripedTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void whoTurnedToTheSourceGoesBackToAParentThatTakesAnotherStripeFromIt(long seed) {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 9, UPLINK / 8);
+        WorkloadGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 9, UPLINK / 8);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed * 13);
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);
@@ -200,13 +200,13 @@ class StripedTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void anEdgeNodeThatPausesForTwoSecondsCostsTheSourceNoExtraStripe(long seed) {
-        SimGroup group = SimGroups.withOneSourceCopy(seed, 4);
+        WorkloadGroup group = SimGroups.withOneSourceCopy(seed, 4);
         group.useEdgeNodes(List.of(0));
         pauseARelay(group, seed);
     }
 
-    private static void pauseARelay(SimGroup empty, long seed) {
-        SimGroup group = SimGroups.grownOnUplinks(empty, 5, UPLINK);
+    private static void pauseARelay(WorkloadGroup empty, long seed) {
+        WorkloadGroup group = SimGroups.grownOnUplinks(empty, 5, UPLINK);
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);
         group.simulation().runFor(Duration.ofSeconds(1));
 
@@ -223,15 +223,15 @@ class StripedTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aLongFirstFileTakesLittleMoreThanOneCopy(long seed) {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 9, NARROW_UPLINK);
+        WorkloadGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 9, NARROW_UPLINK);
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);
         double seconds = untilAllHaveIt(group, id, Duration.ofMinutes(2));
         assertThat(seconds).as("seed %d", seed).isLessThan(1.1 * FILE * 8.0 / NARROW_UPLINK);
         assertThat(sourceCopies(group, id)).as("seed %d", seed).isLessThanOrEqualTo(1.1);
     }
 
-    private static SimGroup withKnownRates(long seed) {
-        SimGroup group = grown(seed);
+    private static WorkloadGroup withKnownRates(long seed) {
+        WorkloadGroup group = grown(seed);
         untilAllHaveIt(group, group.send(0, FILE, CHUNK, STRIPES), Duration.ofSeconds(60));
         group.simulation().runFor(Duration.ofSeconds(1));
         return group;
@@ -242,7 +242,7 @@ class StripedTransferSimulationTest {
     void thoseOfFullRateDoNotWaitForAQuarterThatIsSlow(long seed) {
         int members = 9;
         int slow = 2;
-        SimGroup group = SimGroups.withNice(seed, 4);
+        WorkloadGroup group = SimGroups.withNice(seed, 4);
         for (int i = 0; i < members; i++) {
             group.simulation().limitUplink(i, i >= members - slow ? UPLINK / 4 : UPLINK);
         }
@@ -267,7 +267,7 @@ class StripedTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void whoGetsSlowAtTheEndHardlyDelaysTheOthers(long seed) {
-        SimGroup group = grown(seed);
+        WorkloadGroup group = grown(seed);
         Simulation simulation = group.simulation();
         int slow = 1 + new SplittableRandom(seed * 77).nextInt(MEMBERS - 1);
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);
@@ -303,7 +303,7 @@ class StripedTransferSimulationTest {
     }
 
     /** One, a tenth or a fifth of those that pass on. */
-    private static void corrupted(SimGroup group, long seed) {
+    private static void corrupted(WorkloadGroup group, long seed) {
         SplittableRandom random = new SplittableRandom(seed * 31);
         IntStream.generate(() -> 1 + random.nextInt(MEMBERS - 1))
                 .distinct()
@@ -318,12 +318,12 @@ class StripedTransferSimulationTest {
         assertThat(wasted).as(SimGroups.rerun(group.simulation())).isLessThanOrEqualTo(0.1);
     }
 
-    private static void faults(SimGroup group, long seed) {
+    private static void faults(WorkloadGroup group, long seed) {
         faults(group, seed, Duration.ofMillis(900));
     }
 
     /** @param apart the longest time between two faults */
-    private static void faults(SimGroup group, long seed, Duration apart) {
+    private static void faults(WorkloadGroup group, long seed, Duration apart) {
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed * 31);
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);

@@ -30,7 +30,7 @@ class TakersSimulationTest {
 
     /** A file that goes out with its announcement, one of a few chunks, or one that is dealt to stripes. */
     private record Sent(TransferId id, TreeSet<Integer> takers) {
-        static Sent by(SimGroup group, int source, SplittableRandom random) {
+        static Sent by(WorkloadGroup group, int source, SplittableRandom random) {
             TreeSet<Integer> takers = new TreeSet<>();
             int count = 1 + random.nextInt(8);
             while (takers.size() < count) {
@@ -47,7 +47,7 @@ class TakersSimulationTest {
             return new Sent(group.send(source, bytes, CHUNK, stripes, new RecipientSet(names)), takers);
         }
 
-        boolean isAtAll(SimGroup group) {
+        boolean isAtAll(WorkloadGroup group) {
             return takers.stream()
                     .allMatch(member -> group.node(member)
                             .map(node -> node.transfers()
@@ -58,7 +58,7 @@ class TakersSimulationTest {
         }
     }
 
-    private static void theOthersHaveNothingOfIt(SimGroup group, Sent sent, int source) {
+    private static void theOthersHaveNothingOfIt(WorkloadGroup group, Sent sent, int source) {
         for (SimNode node : group.alive()) {
             int index = SimNames.index(node.id());
             if (index != source && !sent.takers().contains(index)) {
@@ -72,7 +72,7 @@ class TakersSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theyAloneGetTheFileAndTheSourceKnows(long seed) {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 1 + (int) (seed % 4)), MEMBERS, UPLINK);
+        WorkloadGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 1 + (int) (seed % 4)), MEMBERS, UPLINK);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         int source = random.nextInt(MEMBERS);
@@ -96,7 +96,7 @@ class TakersSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theyGetItWhoeverDiesOnTheWay(long seed) {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 1 + (int) (seed % 4)), MEMBERS, UPLINK);
+        WorkloadGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 1 + (int) (seed % 4)), MEMBERS, UPLINK);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         int source = random.nextInt(MEMBERS);

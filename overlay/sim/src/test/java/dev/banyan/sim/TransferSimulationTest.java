@@ -37,11 +37,12 @@ class TransferSimulationTest {
         return SimGroups.seeds(300);
     }
 
-    private static SimGroup grown(long seed, int fanOut) {
+    private static WorkloadGroup grown(long seed, int fanOut) {
         return SimGroups.grownOnUplinks(SimGroups.withNice(seed, fanOut), MEMBERS, UPLINK);
     }
 
-    private static void everybodyGetsTheFile(SimGroup group, TransferId id, List<Integer> butNot, Duration within) {
+    private static void everybodyGetsTheFile(
+            WorkloadGroup group, TransferId id, List<Integer> butNot, Duration within) {
         Simulation simulation = group.simulation();
         long limit = simulation.nowNanos() + within.toNanos();
         while (!lacking(group, id, butNot).isEmpty() && simulation.nowNanos() < limit) {
@@ -54,7 +55,7 @@ class TransferSimulationTest {
                 .isEmpty();
     }
 
-    private static List<String> lacking(SimGroup group, TransferId id, List<Integer> butNot) {
+    private static List<String> lacking(WorkloadGroup group, TransferId id, List<Integer> butNot) {
         List<String> lacking = new ArrayList<>();
         for (SimNode node : group.alive()) {
             boolean verified = node.transfers()
@@ -70,7 +71,7 @@ class TransferSimulationTest {
         return lacking;
     }
 
-    private static double duplicateShare(SimGroup group, TransferId id) {
+    private static double duplicateShare(WorkloadGroup group, TransferId id) {
         long duplicate = 0;
         long received = 0;
         for (SimNode node : group.alive()) {
@@ -85,7 +86,7 @@ class TransferSimulationTest {
     @MethodSource("seeds")
     @Tag("smoke")
     void everyMemberGetsEveryChunkAndTheSourceKnows(long seed) {
-        SimGroup group = grown(seed, 4);
+        WorkloadGroup group = grown(seed, 4);
         TransferId id = group.send(0, FILE, CHUNK, 1);
         everybodyGetsTheFile(group, id, List.of(), Duration.ofSeconds(20));
         group.simulation().runFor(Duration.ofSeconds(3));
@@ -103,7 +104,7 @@ class TransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theSourceKnowsTheFileOfAllThatLeaveAsSoonAsTheyHaveIt(long seed) {
-        SimGroup group = grown(seed, 2);
+        WorkloadGroup group = grown(seed, 2);
         Simulation simulation = group.simulation();
         TransferId id = group.send(0, FILE, CHUNK, 1);
         Set<Integer> left = new TreeSet<>();
@@ -132,7 +133,7 @@ class TransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void everyLiveMemberGetsEveryChunkUnderCrashesFreezesFlapsAndJoins(long seed) {
-        SimGroup group = grown(seed, 3);
+        WorkloadGroup group = grown(seed, 3);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed * 17);
         TransferId id = group.send(0, FILE, CHUNK, 1);
@@ -152,7 +153,7 @@ class TransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aDeadInteriorNodeCostsAtMostTwoPercentOfDuplicates(long seed) {
-        SimGroup group = grown(seed, 4);
+        WorkloadGroup group = grown(seed, 4);
         TransferId id = group.send(0, FILE, CHUNK, 1);
         SimNode interior = busiest(group);
         Simulation simulation = group.simulation();
@@ -169,7 +170,7 @@ class TransferSimulationTest {
     }
 
     /** The member with most children, the root not counted. */
-    private static SimNode busiest(SimGroup group) {
+    private static SimNode busiest(WorkloadGroup group) {
         SimNode busiest = group.node(1).orElseThrow();
         for (SimNode node : group.alive()) {
             int children = node.attachment().children().size();
@@ -184,7 +185,7 @@ class TransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void whatOneSurvivorHoldsReachesAllWhenTheSourceDies(long seed) {
-        SimGroup group = grown(seed, 4);
+        WorkloadGroup group = grown(seed, 4);
         Simulation simulation = group.simulation();
         TransferId id = group.send(0, FILE, CHUNK, 1);
         // One child gets on: the links to the others stand still as soon as they know of the transfer.
@@ -214,7 +215,7 @@ class TransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aFullDiskAndACorruptingRelayHarmNobodyElse(long seed) {
-        SimGroup group = grown(seed, 4);
+        WorkloadGroup group = grown(seed, 4);
         SimNode corrupting = busiest(group);
         corrupting.transfers().disk().setCorruptChance(0.05);
         int full = IntStream.range(1, MEMBERS)
@@ -244,7 +245,7 @@ class TransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theSourceLearnsWhatBecameOfThoseThatDieWithTheRoot(long seed) {
-        SimGroup group = grown(seed, 4);
+        WorkloadGroup group = grown(seed, 4);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         int source = 1 + random.nextInt(MEMBERS - 1);
@@ -279,7 +280,7 @@ class TransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aShortFileThatIsSentAfterTheRootDiedIsNotOverBeforeAllMembersHaveIt(long seed) {
-        SimGroup group = grown(seed, 4);
+        WorkloadGroup group = grown(seed, 4);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         int source = 1 + random.nextInt(MEMBERS - 1);
@@ -305,7 +306,7 @@ class TransferSimulationTest {
     @ParameterizedTest
     @MethodSource("manySeeds")
     void aFileThatIsSentAsSoonAsStarvedMembersFormATreeReachesAll(long seed) {
-        SimGroup group = SimGroups.withNice(seed, 2);
+        WorkloadGroup group = SimGroups.withNice(seed, 2);
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         int members = random.nextInt(3, 6);
@@ -333,7 +334,7 @@ class TransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void noMemberMovesByChoiceWhileAFileComesIn(long seed) {
-        SimGroup group = grown(seed, 4);
+        WorkloadGroup group = grown(seed, 4);
         List<String> moves = new ArrayList<>();
         TransferId id = group.send(0, FILE, CHUNK, 1);
         group.observe((now, node, event) -> {

@@ -22,7 +22,7 @@ class TreeSimulationTest {
         return SimGroups.seeds();
     }
 
-    private static SimGroup grown(long seed, int members, int fanOut) {
+    private static WorkloadGroup grown(long seed, int members, int fanOut) {
         return SimGroups.grown(
                 SimGroups.withoutBuilder(seed, fanOut), members, Duration.ofSeconds(5), 0, Duration.ofSeconds(20));
     }
@@ -36,7 +36,7 @@ class TreeSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void oneTreeSpansTheLivingAfterCrashesFreezesAndFlaps(long seed) {
-        SimGroup group = grown(seed, 40, 3);
+        WorkloadGroup group = grown(seed, 40, 3);
         SplittableRandom random = new SplittableRandom(seed);
         Simulation simulation = group.simulation();
         for (int fault = 0; fault < 12; fault++) {
@@ -57,7 +57,7 @@ class TreeSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theRootStrikesARelayThatStandsStillAndItsChildWhichDiedUnseen(long seed) {
-        SimGroup group = grown(seed, 12, 2);
+        WorkloadGroup group = grown(seed, 12, 2);
         SimNode root = group.alive().stream()
                 .filter(node -> node.attachment().parent().isEmpty())
                 .findFirst()
@@ -80,7 +80,7 @@ class TreeSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void twoTreesBecomeOneAfterAPartition(long seed) {
-        SimGroup group = grown(seed, 30, 4);
+        WorkloadGroup group = grown(seed, 30, 4);
         Simulation simulation = group.simulation();
         var left = java.util.stream.IntStream.range(0, 15).boxed().toList();
         var right = java.util.stream.IntStream.range(15, 30).boxed().toList();
@@ -93,7 +93,7 @@ class TreeSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theSuccessorTakesOverWhenTheRootDiesAndMembersWaitForItsFirstBeacon(long seed) {
-        SimGroup group = grown(seed, 30, 4);
+        WorkloadGroup group = grown(seed, 30, 4);
         Map<NodeId, Long> heardNanos = new HashMap<>();
         List<NodeId> hasty = new ArrayList<>();
         group.observe((now, node, event) -> {
@@ -114,7 +114,7 @@ class TreeSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theOldestThatAnswersFoundsTheTreeAnewWhenRootAndSuccessorDie(long seed) {
-        SimGroup group = grown(seed, 60, 4);
+        WorkloadGroup group = grown(seed, 60, 4);
         group.crash(0);
         group.crash(SimNames.index(group.node(1)
                 .orElseThrow()

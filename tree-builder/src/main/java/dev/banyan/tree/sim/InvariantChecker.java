@@ -10,15 +10,15 @@ final class InvariantChecker {
     private static final int EVENT_TEXT_MAX = 300;
 
     private final long seed;
-    private final SimView view;
+    private final Simulation simulation;
     private final List<SimInvariant> invariants = new ArrayList<>();
     private String rerunCommand;
     private long traceHash;
     private Object currentEvent = "nothing yet";
 
-    InvariantChecker(long seed, SimView view) {
+    InvariantChecker(long seed, Simulation simulation) {
         this.seed = seed;
-        this.view = view;
+        this.simulation = simulation;
         this.rerunCommand = "the same scenario with seed " + seed;
     }
 
@@ -51,7 +51,7 @@ final class InvariantChecker {
 
     void check(int node) {
         for (int i = 0; i < invariants.size(); i++) {
-            Optional<String> broken = invariants.get(i).violation(view, node);
+            Optional<String> broken = invariants.get(i).violation(simulation, node);
             if (broken.isPresent()) {
                 throw violation(node, broken.get(), null);
             }
@@ -61,6 +61,6 @@ final class InvariantChecker {
     SimViolation violation(int node, String what, @Nullable Throwable cause) {
         String event = String.valueOf(currentEvent);
         String shown = event.length() > EVENT_TEXT_MAX ? event.substring(0, EVENT_TEXT_MAX) + "..." : event;
-        return new SimViolation(what, seed, view.nowNanos(), node, shown, rerunCommand, cause);
+        return new SimViolation(what, seed, simulation.nowNanos(), node, shown, rerunCommand, cause);
     }
 }

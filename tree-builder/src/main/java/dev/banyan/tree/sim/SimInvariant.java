@@ -11,5 +11,5 @@ public interface SimInvariant {
      * @param changedNode the node that just handled an event, or was crashed, frozen or thawed
      * @return a description of the violation, with the offending values; empty if the condition holds
      */
-    Optional<String> violation(SimView view, int changedNode);
+    Optional<String> violation(Simulation simulation, int changedNode);
 }

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * indices. The scenario controls the simulation between steps or from an action scheduled with {@link #at}, but never
  * from within a process.
  */
-public final class Simulation implements SimView {
+public final class Simulation {
     private final long seed;
     private final Kernel kernel;
 
@@ -261,42 +261,42 @@ public final class Simulation implements SimView {
         return kernel.isCalm();
     }
 
-    // View
+    // State
 
-    @Override
+    /** The virtual time, in nanoseconds since the start. */
     public long nowNanos() {
         return kernel.timeline.nowNanos();
     }
 
-    @Override
+    /** One more than the largest index of any node that has ever been started. */
     public int nodeCount() {
         return kernel.nodeCount();
     }
 
-    @Override
+    /** Whether the node has a process, even a frozen one. */
     public boolean isAlive(int node) {
         NodeState state = kernel.node(node);
         return state != null && state.alive;
     }
 
-    @Override
+    /** Whether the node's process is {@linkplain #freeze frozen}, that is, suspended as by SIGSTOP. */
     public boolean isFrozen(int node) {
         NodeState state = kernel.node(node);
         return state != null && state.alive && state.frozen;
     }
 
-    @Override
+    /** The node's process; empty if the node is not alive. */
     public Optional<SimProcess> process(int node) {
         NodeState state = kernel.node(node);
         return state != null && state.alive ? Optional.of(state.process) : Optional.empty();
     }
 
-    @Override
+    /** Whether a partition separates the two nodes. */
     public boolean isPartitioned(int a, int b) {
         return kernel.network.isBlocked(a, b);
     }
 
-    @Override
+    /** The number of links that the node's process regards as open. */
     public int openLinkCount(int node) {
         NodeState state = kernel.node(node);
         return state == null
@@ -306,13 +306,13 @@ public final class Simulation implements SimView {
                         .count();
     }
 
-    @Override
+    /** The total bytes in the send buffers of the node's links. */
     public long bufferedBytes(int node) {
         NodeState state = kernel.node(node);
         return state == null ? 0 : state.sendBufferedBytes;
     }
 
-    @Override
+    /** Counters of the run so far. */
     public SimMetrics metrics() {
         return kernel.metrics;
     }

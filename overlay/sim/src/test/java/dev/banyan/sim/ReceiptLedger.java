@@ -39,7 +39,7 @@ final class ReceiptLedger {
      */
     private record Expected(long end, Map<NodeId, List<NodeId>> membersByRoot) {}
 
-    private final SimGroup group;
+    private final WorkloadGroup group;
     private final TreeMap<Message, Expected> expected = new TreeMap<>();
 
     /** The topics and patterns ({@link TopicFilter} keys) to which each node index has ever subscribed, even before a restart. */
@@ -47,7 +47,7 @@ final class ReceiptLedger {
 
     private Optional<String> violation = Optional.empty();
 
-    ReceiptLedger(SimGroup group) {
+    ReceiptLedger(WorkloadGroup group) {
         this.group = group;
     }
 
@@ -65,7 +65,7 @@ final class ReceiptLedger {
     void published(StreamId stream, long number, long end) {
         Map<NodeId, List<NodeId>> membersByRoot = new TreeMap<>();
         group.node(stream.publisher()).stream()
-                .map(publisher -> publisher.live().inspection())
+                .map(publisher -> Workloads.of(publisher).live().inspection())
                 .flatMap(inspection ->
                         Stream.concat(inspection.watermarkRoot().stream(), inspection.treeRoot().stream()))
                 .forEach(root -> membersByRoot.computeIfAbsent(root, id -> membersAwaitedBy(id, stream)));
@@ -76,9 +76,11 @@ final class ReceiptLedger {
         List<NodeId> members = new ArrayList<>();
         Optional<SimNode> root = group.node(rootId);
         for (SimNode node : group.alive()) {
-            boolean isKnownToRoot =
-                    root.isPresent() && root.get().live().inspection().isInSubtree(node.id());
-            if (isKnownToRoot && node.isReadyFor(stream.topic()) && isAwaitedAlongPath(root.get(), stream, node.id())) {
+            boolean isKnownToRoot = root.isPresent()
+                    && Workloads.of(root.get()).live().inspection().isInSubtree(node.id());
+            if (isKnownToRoot
+                    && Workloads.of(node).isReadyFor(stream.topic())
+                    && isAwaitedAlongPath(root.get(), stream, node.id())) {
                 members.add(node.id());
             }
         }
@@ -90,12 +92,12 @@ final class ReceiptLedger {
      * child on that path has not requested the topic, or is excluded.
      */
     private boolean isAwaitedAlongPath(SimNode root, StreamId stream, NodeId member) {
-        if (root.live().inspection().wasExcludedWhenCutOff(stream, member)) {
+        if (Workloads.of(root).live().inspection().wasExcludedWhenCutOff(stream, member)) {
             return false;
         }
         SimNode at = root;
         for (int steps = 0; steps < group.indexBound() && !at.id().equals(member); steps++) {
-            LiveInspection inspection = at.live().inspection();
+            LiveInspection inspection = Workloads.of(at).live().inspection();
             Optional<NodeId> child = inspection.childTowards(member);
             if (child.isEmpty()) {
                 return true;
@@ -129,7 +131,8 @@ final class ReceiptLedger {
         List<NodeId> departed =
                 receipt.departed().stream().map(Departed::member).toList();
         Optional<List<NodeId>> awaited = group.node(receipt.stream().publisher())
-                .flatMap(publisher -> publisher.live().inspection().watermarkRoot())
+                .flatMap(
+                        publisher -> Workloads.of(publisher).live().inspection().watermarkRoot())
                 .map(expectation.membersByRoot()::get);
         if (awaited.isEmpty() && violation.isEmpty()) {
             violation = Optional.of(receipt + " although its root is not one of "
@@ -137,10 +140,11 @@ final class ReceiptLedger {
         }
         for (NodeId member : awaited.orElse(List.of())) {
             group.node(member).filter(_ -> !departed.contains(member)).ifPresent(node -> {
-                StreamStatus status = node.live().inspection().status(receipt.stream());
-                boolean isSubscribed = node.isReadyFor(receipt.stream().topic());
+                StreamStatus status = Workloads.of(node).live().inspection().status(receipt.stream());
+                boolean isSubscribed =
+                        Workloads.of(node).isReadyFor(receipt.stream().topic());
                 boolean hasMessage = status == null
-                        ? node.live().inspection().isArchived(receipt.stream())
+                        ? Workloads.of(node).live().inspection().isArchived(receipt.stream())
                         : status.logEnd() >= expectation.end();
                 // A member that has unsubscribed in the meantime need not have the message.
                 if (isSubscribed && !hasMessage && violation.isEmpty()) {

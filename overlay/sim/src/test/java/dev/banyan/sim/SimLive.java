@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Simulates publish/subscribe on one node: the real {@code LiveCore}, with simulated applications and logs that store no content. */
 public final class SimLive {
-    /** A scenario's command to a node's applications; see the methods of {@link SimGroup}. */
+    /** A scenario's command to a node's applications; see the methods of {@link WorkloadGroup}. */
     sealed interface Command {
         record Open(StreamId stream) implements Command {}
 
