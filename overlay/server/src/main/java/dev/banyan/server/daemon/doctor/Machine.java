@@ -14,67 +14,46 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The properties of the machine that {@link Doctor} examines; tests replace them. */
-interface Machine {
-    Machine LOCAL = new Machine() {
-        private static final Pattern OPEN_FILES = Pattern.compile("(?m)^Max open files +([0-9]+)");
+class Machine {
+    static final Machine LOCAL = new Machine();
 
-        @Override
-        public Instant now() {
-            return Instant.now();
-        }
+    private static final Pattern OPEN_FILES = Pattern.compile("(?m)^Max open files +([0-9]+)");
 
-        @Override
-        public long freeBytes(Path directory) throws IOException {
-            return Files.getFileStore(directory).getUsableSpace();
-        }
-
-        @Override
-        public boolean mayUse(Path directory) {
-            return Files.isReadable(directory) && Files.isWritable(directory) && Files.isExecutable(directory);
-        }
-
-        @Override
-        public OptionalLong openFilesMax(long pid) {
-            try {
-                Matcher limit = OPEN_FILES.matcher(readProcFile(pid + "/limits").orElse(""));
-                return limit.find() ? OptionalLong.of(Long.parseLong(limit.group(1))) : OptionalLong.empty();
-            } catch (NumberFormatException tooLarge) {
-                return OptionalLong.empty();
-            }
-        }
-
-        @Override
-        public boolean usesEpoll(LinkSettings settings) {
-            return settings.usesEpoll();
-        }
-
-        @Override
-        public boolean canLoadNativeLibraries() {
-            return NativeLibraries.canExecute(Scratch.systemDirectory());
-        }
-
-        @Override
-        public Optional<String> readProcFile(String name) {
-            return ProcFiles.read(name).map(String::stripTrailing);
-        }
-    };
-
-    Instant now();
+    Instant now() {
+        return Instant.now();
+    }
 
     /** The space that is available to this user on the file system of a directory. */
-    long freeBytes(Path directory) throws IOException;
+    long freeBytes(Path directory) throws IOException {
+        return Files.getFileStore(directory).getUsableSpace();
+    }
 
     /** Whether this user may read, write and enter a directory. */
-    boolean mayUse(Path directory);
+    boolean mayUse(Path directory) {
+        return Files.isReadable(directory) && Files.isWritable(directory) && Files.isExecutable(directory);
+    }
 
     /** A process's limit of file descriptors; empty if it is unknown or unlimited. */
-    OptionalLong openFilesMax(long pid);
+    OptionalLong openFilesMax(long pid) {
+        try {
+            Matcher limit = OPEN_FILES.matcher(readProcFile(pid + "/limits").orElse(""));
+            return limit.find() ? OptionalLong.of(Long.parseLong(limit.group(1))) : OptionalLong.empty();
+        } catch (NumberFormatException tooLarge) {
+            return OptionalLong.empty();
+        }
+    }
 
-    boolean usesEpoll(LinkSettings settings);
+    boolean usesEpoll(LinkSettings settings) {
+        return settings.usesEpoll();
+    }
 
     /** Whether native libraries load from the temporary directory. If not, a node tries its state directory. */
-    boolean canLoadNativeLibraries();
+    boolean canLoadNativeLibraries() {
+        return NativeLibraries.canExecute(Scratch.systemDirectory());
+    }
 
     /** The text of a file below {@code /proc}; empty if it cannot be read. */
-    Optional<String> readProcFile(String name);
+    Optional<String> readProcFile(String name) {
+        return ProcFiles.read(name).map(String::stripTrailing);
+    }
 }

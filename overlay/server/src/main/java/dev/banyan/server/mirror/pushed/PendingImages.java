@@ -5,6 +5,7 @@ import static dev.banyan.overlay.base.json.Mappers.JSON;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.deploy.image.MemberImages;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
@@ -18,7 +19,6 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,12 +56,7 @@ public final class PendingImages {
 
     /** The descriptors in recently read manifests, by the manifest's digest, which is also their {@code image} here. */
     private final Map<String, List<Part>> partsByManifest =
-            Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, List<Part>> eldest) {
-                    return size() > CACHED_MANIFESTS_MAX;
-                }
-            });
+            Collections.synchronizedMap(BoundedMap.leastRecentlyUsed(CACHED_MANIFESTS_MAX));
 
     /** @param blockingExecutor runs the searches for an image's large blobs, which background downloads request */
     public PendingImages(MemberImages memberImages, Supplier<FetchRequests> fetchRequests, Executor blockingExecutor) {

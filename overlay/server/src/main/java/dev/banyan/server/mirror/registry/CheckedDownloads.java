@@ -29,13 +29,22 @@ import java.util.regex.Pattern;
  * Fetches content through the group, but only after an access check: a GET of its first byte from the registry, with the client's
  * credentials. HEAD is not enough, because proxies and download policies may allow it to clients that must not read.
  */
-record CheckedDownloads(Supplier<FetchRequests> group, FetchResources resources, PublicImages publicImages)
-        implements GroupDownloads {
+class CheckedDownloads {
     private static final Pattern MANIFEST_PATH = Pattern.compile(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
 
     /** Statuses with which a registry may reject the {@code Range} header rather than deny access. */
     private static final Set<Integer> RANGE_REFUSED =
             Set.of(Status.BAD_REQUEST, Status.RANGE_NOT_SATISFIABLE, Status.NOT_IMPLEMENTED);
+
+    private final Supplier<FetchRequests> group;
+    private final FetchResources resources;
+    private final PublicImages publicImages;
+
+    CheckedDownloads(Supplier<FetchRequests> group, FetchResources resources, PublicImages publicImages) {
+        this.group = group;
+        this.resources = resources;
+        this.publicImages = publicImages;
+    }
 
     /** The registry has answered the check with an error. */
     static final class RefusedException extends IOException {
@@ -73,8 +82,8 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources resources,
         return response.status() == Status.OK || response.status() == Status.PARTIAL_CONTENT;
     }
 
-    @Override
-    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+    /** Returns content after its origin has authorized the request; see {@link dev.banyan.overlay.Group#fetch}. */
+    CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
         return options.onlyFromGroup()
                 ? group.get().fetch(uri, options)
                 : checkAndDescribe(uri, options)
@@ -82,8 +91,8 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources resources,
                                 .orElseGet(() -> group.get().fetch(uri, options)));
     }
 
-    @Override
-    public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
+    /** Like {@link #fetch}, but fails without a download if the origin's length is not {@code bytes}. */
+    CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
         return checkAndDescribe(uri, options).thenCompose(found -> {
             if (found.isEmpty()) {
                 return group.get().fetchOfLength(uri, options, bytes);
@@ -95,13 +104,13 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources resources,
         });
     }
 
-    @Override
-    public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
+    /** Returns content for which the caller has already checked access; the origin is not asked to authorize it. */
+    CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
         return group.get().fetchAuthorized(content);
     }
 
-    @Override
-    public Optional<Bundles> bundles() {
+    /** Returns the service that fetches several small blobs as one bundle; empty while the node is not in its group. */
+    Optional<Bundles> bundles() {
         try {
             return Optional.of(group.get().bundles());
         } catch (OverlayException e) {

@@ -44,7 +44,7 @@ final class RegistryClient {
 
     private final Registry registry;
     private final FetchResources resources;
-    private final GroupDownloads group;
+    private final CheckedDownloads group;
     private final AuthorizationCache authorizations;
     private final PublicImages publicImages;
     private final ImageLayers layers;
@@ -58,7 +58,7 @@ final class RegistryClient {
     RegistryClient(
             Registry registry,
             FetchResources resources,
-            GroupDownloads group,
+            CheckedDownloads group,
             PublicImages publicImages,
             Duration reuseTime) {
         this.publicImages = publicImages;

@@ -58,7 +58,7 @@ public final class RegistryMirror {
             Duration lifetime = settings.withoutOrigin() ? Duration.ZERO : settings.publicMaxAge();
             PublicImages images =
                     new PublicImages(registry, lifetime, settings.publicTags(), fetchResources, stored, fetchCached);
-            GroupDownloads downloads = new CheckedDownloads(group, fetchResources, images);
+            CheckedDownloads downloads = new CheckedDownloads(group, fetchResources, images);
             return new RegistryClient(
                     registry,
                     fetchResources,

@@ -43,7 +43,7 @@ class DoctorTest {
     private final Ground machine = new Ground();
 
     /** A machine on which all is well until a test says otherwise. */
-    private static final class Ground implements Machine {
+    private static final class Ground extends Machine {
         private Duration clockAhead = Duration.ZERO;
         private long freeBytes = 1L << 40;
         private boolean mayUse = true;

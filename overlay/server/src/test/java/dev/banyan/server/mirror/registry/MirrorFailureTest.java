@@ -178,7 +178,7 @@ class MirrorFailureTest {
                 false,
                 List.of("*"),
                 Optional.empty());
-        GroupDownloads downloads = new GroupDownloads() {
+        CheckedDownloads downloads = new CheckedDownloads(() -> null, origins, null) {
             @Override
             public Optional<Bundles> bundles() {
                 return Optional.empty();
