@@ -156,27 +156,17 @@ public record CertificateAuthority(Signer signer) {
             name.addRDN(BCStyle.OU, Certificates.EDGE_UNIT);
         }
         Date end = Collections.min(List.of(Date.from(until), certificate().getNotAfter()));
-        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
-                certificate(), randomSerial(), Date.from(from), end, name.build(), subject.key());
-        X509Certificate issued = sign(
-                builder,
+        List<GeneralName> names = DNS_NAME.matcher(node).matches() || node.length() > COMMON_NAME_MAX
+                ? List.of(new GeneralName(GeneralName.dNSName, node))
+                : List.of();
+        X509Certificate issued = issueLeaf(
+                name.build(),
+                names,
                 subject.key(),
-                extensions -> {
-                    extensions
-                            .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
-                            .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
-                            .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
-                                KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
-                            }))
-                            .addExtension(Extension.authorityKeyIdentifier, false, authorityKeyIdentifier());
-                    if (DNS_NAME.matcher(node).matches() || node.length() > COMMON_NAME_MAX) {
-                        extensions.addExtension(
-                                Extension.subjectAlternativeName,
-                                false,
-                                new GeneralNames(new GeneralName(GeneralName.dNSName, node)));
-                    }
-                },
-                signer.key());
+                from,
+                end,
+                KeyPurposeId.id_kp_serverAuth,
+                KeyPurposeId.id_kp_clientAuth);
         CaChecks.requireValidUnder(certificate(), issued);
         return Stream.concat(
                         Stream.of(issued), signer.chain().stream().filter(ca -> !CertificateChain.hasIssued(ca, ca)))
@@ -190,31 +180,37 @@ public record CertificateAuthority(Signer signer) {
      * @param hosts host names and IP addresses, in addition to the node's name
      */
     public X509Certificate issueForHosts(String node, List<String> hosts, PublicKey key, Instant from, Instant until) {
-        GeneralName[] names = Stream.concat(
+        List<GeneralName> names = Stream.concat(
                         Stream.of(new GeneralName(GeneralName.dNSName, node)),
                         hosts.stream()
                                 .map(host -> new GeneralName(
                                         IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host)))
                 .distinct()
-                .toArray(GeneralName[]::new);
-        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
-                certificate(),
-                randomSerial(),
-                Date.from(from),
-                Date.from(until),
+                .toList();
+        return issueLeaf(
                 subjectNameBuilder(node, "").build(),
-                key);
-        return sign(
-                builder,
+                names,
                 key,
-                extensions -> extensions
-                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
-                        .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
-                        .addExtension(
-                                Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
-                        .addExtension(Extension.authorityKeyIdentifier, false, authorityKeyIdentifier())
-                        .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names)),
-                signer.key());
+                from,
+                Date.from(until),
+                KeyPurposeId.id_kp_serverAuth);
+    }
+
+    private X509Certificate issueLeaf(
+            X500Name name, List<GeneralName> names, PublicKey key, Instant from, Date end, KeyPurposeId... purposes) {
+        Extensions extensions = builder -> {
+            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+                    .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+                    .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
+                    .addExtension(Extension.authorityKeyIdentifier, false, authorityKeyIdentifier());
+            if (!names.isEmpty()) {
+                builder.addExtension(
+                        Extension.subjectAlternativeName, false, new GeneralNames(names.toArray(GeneralName[]::new)));
+            }
+        };
+        X509v3CertificateBuilder builder =
+                new JcaX509v3CertificateBuilder(certificate(), randomSerial(), Date.from(from), end, name, key);
+        return sign(builder, key, extensions, signer.key());
     }
 
     /** Copies the CA's subject key identifier, as RFC 5280, 4.2.1.2 requires. Computes an identifier only if the CA has none. */
