@@ -1,9 +1,8 @@
 /**
- * The contract of a standalone node's admin API: its settings, its tokens, the files through which local tools find it,
- * and the {@link dev.banyan.server.admin.AdminBackend} that it calls. {@code docs/reference/admin-api.md} lists the paths.
+ * A standalone node's admin API: its settings, its tokens, and the files through which local tools find it.
+ * {@code docs/reference/admin-api.md} lists the paths.
  *
- * <p>The HTTP server is in {@code routes} and the response bodies are in {@code json}. The backend is implemented
- * elsewhere.
+ * <p>The HTTP server is in {@code routes}, the node behind it in {@code backend}, and the response bodies in {@code json}.
  */
 @NullMarked
 package dev.banyan.server.admin;

@@ -14,12 +14,16 @@ import dev.banyan.server.access.RemoteCertificates;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.access.RemoteTls;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.backend.AdminBackend;
 import dev.banyan.server.admin.registry.PushRegistry;
 import dev.banyan.server.admin.routes.AdminServer;
 import dev.banyan.server.admin.routes.RemoteGateway;
+import dev.banyan.server.admin.upload.UploadCommands;
 import dev.banyan.server.admin.upload.UploadLimits;
+import dev.banyan.server.admin.upload.UploadStore;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -34,27 +38,32 @@ import org.slf4j.LoggerFactory;
 final class RemotePort {
     private static final Logger LOG = LoggerFactory.getLogger(RemotePort.class);
     private static final Duration CERTIFICATE_RELOAD_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(30);
 
     private final RemoteGateway gateway;
+    private final UploadStore uploads;
 
     /** Used by one certificate reload at a time. */
     private final WarningBackoff warnings = new WarningBackoff();
 
-    private RemotePort(RemoteSettings settings, OverlayNode node, NodeAdmin backend) throws IOException {
-        AccessDirectory directory =
-                AccessDirectory.in(node.settings().stateDirectory().orElseThrow());
+    private RemotePort(RemoteSettings settings, OverlayNode node, AdminBackend backend) throws IOException {
+        Path state = node.settings().stateDirectory().orElseThrow();
+        AccessDirectory directory = AccessDirectory.in(state);
         NodeTls nodeTls = node.trust().tls().orElseThrow();
         RemoteTls tls = new RemoteTls(
                 settings,
                 directory,
                 () -> new RemoteCertificates.NodeIdentity(
                         node.name(), nodeTls.signer(), nodeTls.trust().trusted()));
+        UploadLimits limits = new UploadLimits(settings.uploadBytesMax());
         PushRegistry registry = new PushRegistry(
-                node.member(node.settings().mainGroup()).deploymentService().imageCommands(),
-                node.settings().stateDirectory().orElseThrow().resolve(DeploymentService.REGISTRY_UPLOADS),
+                backend.group().deploymentService().imageCommands(),
+                state.resolve(DeploymentService.REGISTRY_UPLOADS),
                 node.storage().budget(),
-                new UploadLimits(settings.uploadBytesMax()));
+                limits);
+        this.uploads = new UploadStore(state, limits, node.storage().budget(), System::nanoTime);
         var _ = node.ended().whenComplete((_, _) -> registry.close());
+        var _ = node.ended().whenComplete((_, _) -> uploads.close());
         this.gateway = new RemoteGateway(
                 settings,
                 tls,
@@ -66,7 +75,7 @@ final class RemotePort {
                                 InstantSource.system()),
                         InstantSource.system()),
                 new AuditLog(directory),
-                NodeUploads.start(node, backend, new UploadLimits(settings.uploadBytesMax()), settings.addresses()),
+                new UploadCommands(uploads, backend, settings),
                 registry);
     }
 
@@ -77,25 +86,29 @@ final class RemotePort {
     }
 
     /**
-     * Starts serving, and schedules certificate reloads. Blocks.
+     * Starts serving, and schedules certificate reloads and the expiry of uploads. Blocks.
      *
      * @throws OverlayException if the port cannot be bound or its certificate cannot be read
      */
-    static RemotePort open(RemoteSettings settings, AdminSettings adminSettings, OverlayNode node, NodeAdmin backend) {
+    static RemotePort open(
+            RemoteSettings settings, AdminSettings adminSettings, OverlayNode node, AdminBackend backend) {
         try {
             RemotePort port = new RemotePort(settings, node, backend);
-            ActorSystem<?> system = node.system();
-            AdminServer.startRemote(system, adminSettings, port.gateway, backend);
-            system.scheduler()
-                    .scheduleWithFixedDelay(
-                            CERTIFICATE_RELOAD_INTERVAL,
-                            CERTIFICATE_RELOAD_INTERVAL,
-                            port::reloadOrWarn,
-                            system.dispatchers().lookup(DispatcherSelector.blocking()));
+            AdminServer.startRemote(node.system(), adminSettings, port.gateway, backend);
+            repeat(node.system(), CERTIFICATE_RELOAD_INTERVAL, port::reloadOrWarn);
+            repeat(node.system(), EXPIRY_INTERVAL, port.uploads::removeExpired);
+            repeat(node.system(), EXPIRY_INTERVAL, port.gateway.registry()::deleteExpired);
             return port;
         } catch (IOException e) {
             throw new OverlayException("the remote port cannot start: " + e.getMessage(), e);
         }
+    }
+
+    /** Runs a blocking task at an interval until the node ends. The task must not throw, or it is never run again. */
+    private static void repeat(ActorSystem<?> system, Duration interval, Runnable task) {
+        system.scheduler()
+                .scheduleWithFixedDelay(
+                        interval, interval, task, system.dispatchers().lookup(DispatcherSelector.blocking()));
     }
 
     private void reloadOrWarn() {

@@ -16,6 +16,8 @@ import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
+import dev.banyan.server.admin.backend.AdminBackend;
+import dev.banyan.server.admin.backend.HealthProbe;
 import dev.banyan.server.admin.image.NodeImages;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.routes.AdminServer;
@@ -46,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * A standalone node: joins the group that its settings name, and serves the admin API and the registry mirror.
  * Thread-safe.
  */
-public final class StandaloneNode implements AutoCloseable {
+public final class StandaloneNode implements RunningNode, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StandaloneNode.class);
 
     private final OverlayNode node;
@@ -54,7 +56,7 @@ public final class StandaloneNode implements AutoCloseable {
     private final GroupMember group;
     private final AdminSettings adminSettings;
     private final TopicTokens topicTokens;
-    private final NodeAdmin backend;
+    private final AdminBackend backend;
     private volatile @Nullable AdminServer admin;
     private volatile @Nullable MirrorServer mirror;
     private volatile @Nullable RemotePort remote;
@@ -73,7 +75,7 @@ public final class StandaloneNode implements AutoCloseable {
                 node.settings().stateDirectory().orElseThrow(),
                 node.storage().budget(),
                 group.unreachableMembers()::names);
-        this.backend = new NodeAdmin(node, group, images, () -> {
+        this.backend = new AdminBackend(node, group, images, HealthProbe.start(node, group), () -> {
             ReloadReport report = reloader.reload();
             startIssuerIfAbsent(
                     () -> IssuerService.open(node.settings().stateDirectory()),
@@ -226,6 +228,7 @@ public final class StandaloneNode implements AutoCloseable {
     }
 
     /** Returns why the node fails its health check, with the details that the public check omits; empty if it passes. Blocks. */
+    @Override
     public Optional<String> healthProblem() {
         try {
             return backend.health()
@@ -244,6 +247,7 @@ public final class StandaloneNode implements AutoCloseable {
     }
 
     /** Returns the event loops of the links, the actors and the mirrors. Does not block. */
+    @Override
     public List<Executor> eventLoops() {
         List<Executor> loops = new ArrayList<>(node.nonBlockingExecutors());
         MirrorServer running = mirror;
@@ -258,7 +262,7 @@ public final class StandaloneNode implements AutoCloseable {
         return group;
     }
 
-    /** Returns one line with the node's name, group and addresses. */
+    @Override
     public String summary() {
         AdminServer running = admin;
         RemotePort port = remote;
@@ -271,10 +275,7 @@ public final class StandaloneNode implements AutoCloseable {
                 + (port == null ? "" : ", remote " + port.url());
     }
 
-    /**
-     * Completes when the node has stopped and exported its last traces; exceptionally if it stopped because of a
-     * failure.
-     */
+    @Override
     public CompletionStage<Done> ended() {
         return ended;
     }
@@ -282,6 +283,12 @@ public final class StandaloneNode implements AutoCloseable {
     /** Tells the group that this node may return soon, so that transfers still count it as a recipient. Call before {@link #close}. */
     public void announceStop() {
         group.unreachableMembers().announceStop();
+    }
+
+    @Override
+    public void stop() {
+        announceStop();
+        close();
     }
 
     /**

@@ -1,9 +1,9 @@
 package dev.banyan.server.admin.console;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.server.admin.AdminToken;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -26,8 +26,8 @@ public final class ConsoleSessions {
 
     private final LongSupplier nanoClock;
     private final String cookieName;
-    private final Map<String, Validity> codes = new LinkedHashMap<>();
-    private final Map<String, Validity> sessions = new LinkedHashMap<>();
+    private final Map<String, Validity> codes = new BoundedMap<>(CODES_MAX);
+    private final Map<String, Validity> sessions = new BoundedMap<>(SESSIONS_MAX);
 
     /** The permissions of a session. */
     public enum Scope {
@@ -68,7 +68,7 @@ public final class ConsoleSessions {
     /** Returns a code that opens one session with this scope within {@link #CODE_LIFETIME}. */
     public synchronized String newCode(Scope scope) {
         String code = secret();
-        register(codes, CODES_MAX, code, scope, CODE_LIFETIME);
+        register(codes, code, scope, CODE_LIFETIME);
         return code;
     }
 
@@ -78,7 +78,7 @@ public final class ConsoleSessions {
         codes.remove(digest(code));
         return scope.map(granted -> {
             Credentials credentials = new Credentials(secret(), secret());
-            register(sessions, SESSIONS_MAX, credentials.secret(), granted, SESSION_LIFETIME);
+            register(sessions, credentials.secret(), granted, SESSION_LIFETIME);
             return new NewSession(credentials, granted);
         });
     }
@@ -93,11 +93,8 @@ public final class ConsoleSessions {
         sessions.remove(digest(credentials.secret()));
     }
 
-    private void register(Map<String, Validity> byDigest, int countMax, String secret, Scope scope, Duration lifetime) {
+    private void register(Map<String, Validity> byDigest, String secret, Scope scope, Duration lifetime) {
         byDigest.values().removeIf(validity -> validity.expiresNanos() - nanoClock.getAsLong() <= 0);
-        if (byDigest.size() >= countMax) {
-            byDigest.remove(byDigest.keySet().iterator().next());
-        }
         byDigest.put(digest(secret), new Validity(scope, nanoClock.getAsLong() + lifetime.toNanos()));
     }
 

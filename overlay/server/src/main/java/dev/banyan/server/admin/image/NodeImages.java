@@ -12,7 +12,6 @@ import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.deploy.image.ImageCommands;
 import dev.banyan.overlay.deploy.image.ImageState;
 import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
-import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
@@ -33,8 +32,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Executes the admin API's requests about pushed images. Thread-safe. */
-public final class NodeImages implements ImageBackend {
+/** The pushed images of a node's group. Thread-safe. A refused request fails with an {@code OverlayException}. */
+public final class NodeImages {
 
     private static final int MESSAGE_CHARS_MAX = 1000;
 
@@ -63,7 +62,16 @@ public final class NodeImages implements ImageBackend {
         RecursiveDelete.deleteOrWarn(stateDirectory.resolve(DeploymentService.REGISTRY_UPLOADS));
     }
 
-    @Override
+    /**
+     * Unpacks an archive while it arrives, verifies its images and records their tags. Blocks, and closes the stream.
+     *
+     * @param unpackedBytesMax the limit of the archive's uncompressed size
+     * @param addresses the addresses of this node's remote port; an image name that starts with one loses that prefix
+     * @param grantSelector selects the members that the client may affect; empty for all. A push without a selector
+     *     inherits the selector of the repository's last push that stayed within these members. If there is no such
+     *     push, it uses {@code grantSelector}
+     * @param authorize receives each repository before anything is recorded, and throws to refuse the push
+     */
     public PushReport push(
             InputStream archive,
             long unpackedBytesMax,
@@ -129,12 +137,12 @@ public final class NodeImages implements ImageBackend {
                 : Optional.empty();
     }
 
-    @Override
+    /** Returns the images grouped by repository, the newest of each repository first. */
     public List<ImageLine> list() {
         return toImageLines(commands.catalog().all());
     }
 
-    @Override
+    /** Asks the members for their states in a push. With {@code byDigest}, a tag that has since moved is no failure. */
     public CompletionStage<PushReport> status(String pushId, boolean byDigest) {
         List<PushedImage> images = pushId.matches("[0-9a-f]{16}")
                 ? commands.catalog().ofPush(HexFormat.fromHexDigitsToLong(pushId))
@@ -179,7 +187,12 @@ public final class NodeImages implements ImageBackend {
                 withoutSavings);
     }
 
-    @Override
+    /**
+     * Removes a tag, a digest or all tags of a repository, and returns what was removed.
+     *
+     * @param grantSelector selects the members that the client may affect; empty for all. An image whose selector can
+     *     match other members is kept
+     */
     public CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String grantSelector) {
         try {
             PushedName name = PushedName.parse(image);

@@ -13,23 +13,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Handles the requests below {@code /v2/NAME/blobs/}. Blocking; thread-safe. */
-record BlobRequests(StagingArea staging) {
+public final class BlobRequests {
     /** Accepts the form of the OCI specification, {@code 0-99}, and that of HTTP, {@code bytes 0-99/100}, which some clients send. */
     private static final Pattern CONTENT_RANGE =
             Pattern.compile("(?:bytes[ =])?(\\d{1,18})-(\\d{1,18})(?:/(?:\\d+|\\*))?");
 
-    void pull(RegistryCall call) throws IOException {
+    private BlobRequests() {}
+
+    public static void pull(RegistryCall call) throws IOException {
         VisibleContent.Blob blob = call.content().blob(call.reference()).orElseThrow(() -> unknownBlob(call));
         new PushedPull(call.exchange(), call.path(RegistryPath.BLOBS), List.of()).serveBlob(blob.file(), blob.repair());
     }
 
-    void delete(RegistryCall call) throws IOException {
+    public static void delete(RegistryCall call) throws IOException {
         if (call.content().storedBlob(call.reference()).isPresent()) {
             throw call.deleteNotAllowed(
                     "GET, HEAD", "the blob is part of an image, and is deleted with it; delete the manifest instead");
         }
         call.content().blob(call.reference()).ifPresent(_ -> call.requirePreconditions(Optional.of(call.reference())));
-        if (!staging.remove(call.content().owner(), call.reference())) {
+        if (!call.registry().staging.remove(call.content().owner(), call.reference())) {
             throw unknownBlob(call);
         }
         call.exchange().respond(Status.ACCEPTED, 0);
@@ -43,7 +45,7 @@ record BlobRequests(StagingArea staging) {
      * Starts an upload, receives a whole blob, or mounts (reuses) a blob. A mount searches all repositories to which
      * the caller may push, and ignores the query parameter {@code from}.
      */
-    void startUpload(RegistryCall call) throws IOException {
+    public static void startUpload(RegistryCall call) throws IOException {
         String algorithm =
                 RegistryQuery.value(call.exchange(), "digest-algorithm").orElse("sha256");
         if (!algorithm.equals("sha256")) {
@@ -57,59 +59,59 @@ record BlobRequests(StagingArea staging) {
             return;
         }
         Optional<String> digest = RegistryQuery.value(call.exchange(), "digest").map(RegistryCall::requireDigest);
-        BlobUpload upload = staging.startUpload(call.content().owner());
+        BlobUpload upload = call.registry().staging.startUpload(call.content().owner());
         if (digest.isEmpty()) {
             respondWithUploadState(call, upload, Status.ACCEPTED);
             return;
         }
         try {
-            staging.append(upload, OptionalLong.empty(), call.body());
-            staging.complete(upload, digest.get());
+            call.registry().staging.append(upload, OptionalLong.empty(), call.body());
+            call.registry().staging.complete(upload, digest.get());
         } finally {
             // The client was never told the upload's ID, so it cannot resume the upload.
-            staging.cancel(upload);
+            call.registry().staging.cancel(upload);
         }
         call.respondCreated(RegistryPath.BLOBS, digest.get());
     }
 
-    private boolean tryMount(VisibleContent content, String digest) throws IOException {
+    private static boolean tryMount(VisibleContent content, String digest) throws IOException {
         return content.blob(digest).isPresent()
                 || content.intactBlob(digest)
-                        .filter(file -> staging.mount(content.owner(), digest, file))
+                        .filter(file -> content.staging().mount(content.owner(), digest, file))
                         .isPresent();
     }
 
-    void uploadStatus(RegistryCall call) throws IOException {
+    public static void uploadStatus(RegistryCall call) throws IOException {
         respondWithUploadState(call, findUpload(call), Status.NO_CONTENT);
     }
 
-    void appendChunk(RegistryCall call) throws IOException {
+    public static void appendChunk(RegistryCall call) throws IOException {
         BlobUpload upload = findUpload(call);
         writeChunk(call, upload);
         respondWithUploadState(call, upload, Status.ACCEPTED);
     }
 
-    void completeUpload(RegistryCall call) throws IOException {
+    public static void completeUpload(RegistryCall call) throws IOException {
         BlobUpload upload = findUpload(call);
         String digest = RegistryCall.requireDigest(
                 RegistryQuery.value(call.exchange(), "digest").orElse(""));
         writeChunk(call, upload);
-        staging.complete(upload, digest);
+        call.registry().staging.complete(upload, digest);
         call.respondCreated(RegistryPath.BLOBS, digest);
     }
 
-    void cancelUpload(RegistryCall call) throws IOException {
-        staging.cancel(findUpload(call));
+    public static void cancelUpload(RegistryCall call) throws IOException {
+        call.registry().staging.cancel(findUpload(call));
         call.exchange().respond(Status.NO_CONTENT, 0);
     }
 
-    private BlobUpload findUpload(RegistryCall call) {
-        return staging.requireUpload(call.content().owner(), call.reference());
+    private static BlobUpload findUpload(RegistryCall call) {
+        return call.registry().staging.requireUpload(call.content().owner(), call.reference());
     }
 
-    private void writeChunk(RegistryCall call, BlobUpload upload) throws IOException {
+    private static void writeChunk(RegistryCall call, BlobUpload upload) throws IOException {
         try {
-            staging.append(upload, chunkOffset(call), call.body());
+            call.registry().staging.append(upload, chunkOffset(call), call.body());
         } catch (RegistryException e) {
             if (e.status() == Status.RANGE_NOT_SATISFIABLE) {
                 setUploadHeaders(call, upload);

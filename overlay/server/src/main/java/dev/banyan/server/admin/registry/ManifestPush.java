@@ -1,6 +1,5 @@
 package dev.banyan.server.admin.registry;
 
-import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.SpaceClaim;
 import dev.banyan.overlay.base.text.NameList;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
@@ -8,7 +7,6 @@ import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.deploy.image.ImageCommands;
 import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
-import dev.banyan.server.access.GrantShares;
 import dev.banyan.server.access.ImageRetention;
 import dev.banyan.server.admin.image.MissingBlobException;
 import dev.banyan.server.admin.image.UploadedImage;
@@ -29,12 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /** Pushes the image of an uploaded manifest, and waits for the members to learn of it. Blocking; thread-safe. */
-record ManifestPush(
-        ImageCommands commands,
-        StagingArea staging,
-        DeliveryWaiter delivery,
-        DiskBudget budget,
-        GrantShares jsonMemory) {
+public final class ManifestPush {
     /** The most bytes of JSON that one access grant's pushes may hold in parsed form, which is several times larger. */
     static final long GRANT_JSON_BYTES_MAX = ManifestTypes.BYTES_MAX + (1 << 20);
 
@@ -43,30 +36,32 @@ record ManifestPush(
 
     private static final int NAMES_IN_WARNING_MAX = 5;
 
-    void handle(RegistryCall call) throws IOException, InterruptedException {
+    private ManifestPush() {}
+
+    public static void handle(RegistryCall call) throws IOException, InterruptedException {
         if (call.isByDigest()) {
             RegistryCall.requireDigest(call.reference());
         } else if (!PushedName.isTag(call.reference())) {
             throw Code.MANIFEST_INVALID.because(
                     "'" + call.reference() + "' is not a valid tag; use up to 128 letters, digits and _.-");
         }
-        Path directory = Files.createDirectory(staging.newPath());
+        Path directory = Files.createDirectory(call.registry().staging.newPath());
         AtomicLong reserved = new AtomicLong();
         LongConsumer reserveMemory = bytes -> reserveMemory(call, reserved, bytes);
         ImageCommands.Result result;
-        try (SpaceClaim diskClaim = budget.claim(directory, "the image")) {
+        try (SpaceClaim diskClaim = call.registry().budget.claim(directory, "the image")) {
             UploadedImage image =
                     verify(call, saveBody(call.body(), directory.resolve("manifest"), diskClaim), reserveMemory);
             Path layout = directory.resolve("layout");
             image.writeLayout(layout, diskClaim);
             diskClaim.resize(0);
             result = DeliveryWaiter.await(
-                    commands.push(sourcePerTag(call, image, layout, reserveMemory), options(call)));
-            staging.releaseBlobs(call.content().owner(), image.digests());
+                    call.registry().commands.push(sourcePerTag(call, image, layout, reserveMemory), options(call)));
+            call.registry().staging.releaseBlobs(call.content().owner(), image.digests());
             image.subject()
                     .ifPresent(subject -> call.exchange().responseHeaders().set("OCI-Subject", subject));
         } finally {
-            jsonMemory.release(call.content().owner().grant(), reserved.get());
+            call.registry().jsonMemory.release(call.content().owner().grant(), reserved.get());
             RecursiveDelete.deleteOrWarn(directory);
         }
         if (!result.expired().isEmpty()) {
@@ -78,17 +73,18 @@ record ManifestPush(
                             "Warning",
                             "299 - \"--keep has removed " + NameList.abbreviated(names, NAMES_IN_WARNING_MAX) + '"');
         }
-        delivery.awaitPullable(result.added());
+        new DeliveryWaiter(call.registry().commands).awaitPullable(result.added());
         call.respondCreated(RegistryPath.MANIFESTS, result.added().getFirst().digest());
     }
 
     /** Raises this request's reservation for parsed JSON to at least {@code bytes}, or throws if a limit forbids it. */
-    private void reserveMemory(RegistryCall call, AtomicLong reserved, long bytes) {
+    private static void reserveMemory(RegistryCall call, AtomicLong reserved, long bytes) {
         if (bytes > GRANT_JSON_BYTES_MAX) {
             throw Code.SIZE_INVALID.because("a manifest and the indexes that contain it can have up to "
                     + GRANT_JSON_BYTES_MAX + " bytes together");
         }
-        if (bytes > reserved.get() && !jsonMemory.tryAdd(call.content().owner().grant(), bytes - reserved.get())) {
+        if (bytes > reserved.get()
+                && !call.registry().jsonMemory.tryAdd(call.content().owner().grant(), bytes - reserved.get())) {
             call.exchange().responseHeaders().set("Retry-After", "1");
             throw Code.TOOMANYREQUESTS.because("too many large manifests are being pushed at once; retry");
         }

@@ -29,68 +29,31 @@ public final class PushRegistry implements AutoCloseable {
     /** A request ends if its client sends nothing for this long. */
     static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(30);
     private static final Logger LOG = LoggerFactory.getLogger(PushRegistry.class);
     private static final String API_VERSION = "Docker-Distribution-Api-Version";
 
+    /** Serves one kind of request. Blocks. */
     @FunctionalInterface
-    private interface Handler {
+    public interface Handler {
         void handle(RegistryCall call) throws IOException, InterruptedException;
     }
 
-    /** A request of the API. */
-    public enum Operation {
-        START_UPLOAD,
-        UPLOAD_STATUS,
-        APPEND_TO_UPLOAD,
-        COMPLETE_UPLOAD,
-        CANCEL_UPLOAD,
-        PULL_BLOB,
-        DELETE_BLOB,
-        PULL_MANIFEST,
-        PUSH_MANIFEST,
-        DELETE_MANIFEST,
-        LIST_TAGS,
-        LIST_REFERRERS
-    }
-
-    private final ImageCommands commands;
-    private final StagingArea staging;
-    private final BlobRequests blobs;
-    private final ImageRequests images;
-    private final ManifestPush push;
+    final ImageCommands commands;
+    final StagingArea staging;
+    final DiskBudget budget;
+    final GrantShares jsonMemory = new GrantShares(ManifestPush.GRANT_JSON_BYTES_MAX, ManifestPush.JSON_BYTES_MAX);
     private final RequestThreads threads = new RequestThreads();
 
     /** Creates the registry, and deletes whatever an earlier run has left in the directory {@code uploads}. */
     public PushRegistry(ImageCommands commands, Path uploads, DiskBudget budget, UploadLimits limits) {
         this.commands = commands;
         this.staging = new StagingArea(uploads, limits, budget, System::nanoTime);
-        this.blobs = new BlobRequests(staging);
-        this.images = new ImageRequests(commands);
-        this.push = new ManifestPush(
-                commands,
-                staging,
-                new DeliveryWaiter(commands),
-                budget,
-                new GrantShares(ManifestPush.GRANT_JSON_BYTES_MAX, ManifestPush.JSON_BYTES_MAX));
-        threads.repeat(EXPIRY_INTERVAL, staging::deleteExpired);
+        this.budget = budget;
     }
 
-    private Handler handler(Operation operation) {
-        return switch (operation) {
-            case START_UPLOAD -> blobs::startUpload;
-            case UPLOAD_STATUS -> blobs::uploadStatus;
-            case APPEND_TO_UPLOAD -> blobs::appendChunk;
-            case COMPLETE_UPLOAD -> blobs::completeUpload;
-            case CANCEL_UPLOAD -> blobs::cancelUpload;
-            case PULL_BLOB -> blobs::pull;
-            case DELETE_BLOB -> blobs::delete;
-            case PULL_MANIFEST -> images::pull;
-            case PUSH_MANIFEST -> push::handle;
-            case DELETE_MANIFEST -> images::delete;
-            case LIST_TAGS -> images::listTags;
-            case LIST_REFERRERS -> images::listReferrers;
-        };
+    /** Deletes the uploads and the staged blobs that have expired. Blocks. */
+    public void deleteExpired() {
+        staging.deleteExpired();
     }
 
     /** Responds to the version check, with which clients test their credentials. */
@@ -106,16 +69,16 @@ public final class PushRegistry implements AutoCloseable {
      * @param name the repository name in the path
      * @param reference the tag, digest or upload ID at the end of the path; empty if it has none
      */
-    public Route serve(Operation operation, HttpRequest http, Caller caller, String name, String reference) {
+    public Route serve(Handler handler, HttpRequest http, Caller caller, String name, String reference) {
         return Directives.extractMaterializer(materializer -> {
             PekkoExchange exchange = new PekkoExchange(http, materializer, STALL_TIMEOUT);
             exchange.responseHeaders().set(API_VERSION, "registry/2.0");
             VisibleContent content = new VisibleContent(commands, staging, caller, PushedName.repositoryOf(name));
-            RegistryCall call = new RegistryCall(exchange, exchange.body(), content, name, reference);
+            RegistryCall call = new RegistryCall(this, exchange, content, name, reference);
 
             boolean isAdmitted = threads.tryRun(caller.grant().name(), () -> {
                 try {
-                    handle(call, handler(operation));
+                    handle(call, handler);
                 } catch (IOException e) {
                     LOG.debug("cannot respond to {}", exchange.uri().getPath(), e);
                 } finally {

@@ -1,7 +1,6 @@
 package dev.banyan.server.admin.registry;
 
 import dev.banyan.server.admin.registry.RegistryException.Code;
-import dev.banyan.server.http.Exchange;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.oci.Preconditions;
 import dev.banyan.server.mirror.oci.RegistryPath;
@@ -14,11 +13,16 @@ import java.util.Optional;
  * @param name the repository as the client has written it
  * @param reference the last segment of the path: a tag, a digest or the ID of an upload; may be empty
  */
-record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content, String name, String reference) {
+public record RegistryCall(
+        PushRegistry registry, PekkoExchange exchange, VisibleContent content, String name, String reference) {
 
     /** Whether the reference is a digest. Unlike a tag, a digest contains a colon. */
     boolean isByDigest() {
         return reference.contains(":");
+    }
+
+    RequestBody body() {
+        return exchange.body();
     }
 
     RegistryPath path(String kind) {

@@ -2,12 +2,8 @@ package dev.banyan.server.admin.registry;
 
 import dev.banyan.server.access.GrantShares;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 
 /** Runs each registry request on its own thread. No single access grant can take all the threads. Thread-safe. */
 final class RequestThreads implements AutoCloseable {
@@ -16,9 +12,8 @@ final class RequestThreads implements AutoCloseable {
 
     static final int TOTAL_MAX = 384;
 
-    private final ThreadFactory threadFactory = new DefaultThreadFactory("banyan-registry", true);
-    private final ExecutorService workers = Executors.newCachedThreadPool(threadFactory);
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threadFactory);
+    private final ExecutorService workers =
+            Executors.newCachedThreadPool(new DefaultThreadFactory("banyan-registry", true));
     private final GrantShares runningByGrant = new GrantShares(PER_GRANT_MAX, TOTAL_MAX);
 
     /** Starts the request on a thread. Returns false instead if a limit has been reached, or after {@link #close}. */
@@ -36,15 +31,10 @@ final class RequestThreads implements AutoCloseable {
         return true;
     }
 
-    /** Runs a task at an interval until {@link #close}. The task must not throw, or it is never run again. */
-    void repeat(Duration interval, Runnable task) {
-        var _ = timer.scheduleWithFixedDelay(task, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
     /** Interrupts the requests in progress. */
     @Override
     public synchronized void close() {
-        timer.shutdownNow();
+
         workers.shutdownNow();
     }
 }

@@ -17,11 +17,7 @@ public final class RequestValues {
 
     /** Parses the value of {@link #WHERE}. */
     public static Selector selector(String text) {
-        try {
-            return Selector.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestException("'" + WHERE + "': " + e.getMessage());
-        }
+        return BadRequestException.validating("'" + WHERE + "': ", () -> Selector.parse(text));
     }
 
     /** Returns the names of recipients after validating them. */
@@ -34,11 +30,9 @@ public final class RequestValues {
 
     /** Parses a rate limit, and returns it in bits per second. */
     public static long parseRate(String field, String text) {
-        try {
-            return SendOptions.requireLimit(BitRate.parse(text).bitsPerSecond());
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestException("'" + field + "' is not a valid limit: " + e.getMessage());
-        }
+        return BadRequestException.validating(
+                "'" + field + "' is not a valid limit: ",
+                () -> SendOptions.requireLimit(BitRate.parse(text).bitsPerSecond()));
     }
 
     static Path absolutePath(String text) {

@@ -41,7 +41,7 @@ public record RolloutFields(
         if (where.isPresent() && allMembers.orElse(false)) {
             throw new BadRequestException("the body has both 'where' and 'allMembers'; send one of them");
         }
-        try {
+        return BadRequestException.validating(() -> {
             DeployOptions options = DeployOptions.defaults()
                     .withSupersede(supersede)
                     .withShared(shared)
@@ -52,8 +52,6 @@ public record RolloutFields(
                     .orElse(options);
             options = strategy.applyTo(application.applyTo(options));
             return allMembers.orElse(false) ? options.withAllMembers() : options;
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestException(String.valueOf(e.getMessage()));
-        }
+        });
     }
 }

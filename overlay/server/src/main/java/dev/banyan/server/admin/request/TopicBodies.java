@@ -29,13 +29,11 @@ public final class TopicBodies {
                             BatchRequest.class,
                             "a message must have either 'value' or 'base64', and may have 'headers'");
                 }
-                try {
-                    return value.isPresent()
-                            ? value.get().getBytes(StandardCharsets.UTF_8)
-                            : Base64.getDecoder().decode(base64.orElseThrow());
-                } catch (IllegalArgumentException e) {
-                    throw new BadRequestException("the field 'base64' is invalid: " + e.getMessage());
-                }
+                return BadRequestException.validating(
+                        "the field 'base64' is invalid: ",
+                        () -> value.isPresent()
+                                ? value.get().getBytes(StandardCharsets.UTF_8)
+                                : Base64.getDecoder().decode(base64.orElseThrow()));
             }
         }
 

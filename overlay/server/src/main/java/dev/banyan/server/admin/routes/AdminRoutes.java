@@ -8,9 +8,9 @@ import static dev.banyan.server.admin.routes.ApiRoute.LocalRule.READ_TOKEN;
 import static dev.banyan.server.admin.routes.ApiRoute.LocalRule.TOPIC_TOKEN;
 
 import dev.banyan.overlay.net.admission.PortGate;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
+import dev.banyan.server.admin.backend.AdminBackend;
 import dev.banyan.server.admin.console.ConsoleSessions;
 import dev.banyan.server.admin.console.ConsoleSessions.Scope;
 import dev.banyan.server.admin.routes.ApiRoute.LocalRule;

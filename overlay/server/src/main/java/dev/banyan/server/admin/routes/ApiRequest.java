@@ -3,7 +3,7 @@ package dev.banyan.server.admin.routes;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 
 import dev.banyan.server.access.Caller;
-import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.backend.AdminBackend;
 import dev.banyan.server.admin.request.RequestReader;
 import java.time.Duration;
 import java.util.Map;

@@ -53,11 +53,8 @@ final class DeploymentRoutes {
     }
 
     static ClientDeployments deploymentsFor(ApiRequest request, String environment) {
-        try {
-            return request.backend().deployments().environment(environment);
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestException(String.valueOf(e.getMessage()));
-        }
+        return BadRequestException.validating(
+                () -> request.backend().deployments().environment(environment));
     }
 
     /** Lists the deployments that the caller may see. */

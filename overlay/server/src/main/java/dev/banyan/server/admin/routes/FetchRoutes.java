@@ -11,7 +11,7 @@ import dev.banyan.overlay.files.fetch.FetchResult;
 import dev.banyan.overlay.files.fetch.NotSharedException;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.net.url.HttpUrl;
-import dev.banyan.server.admin.TransferBackend;
+import dev.banyan.server.admin.backend.TransferBackend;
 import dev.banyan.server.admin.json.FetchHeaders;
 import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.BadRequestException;

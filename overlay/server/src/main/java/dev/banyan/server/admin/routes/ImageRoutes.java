@@ -6,7 +6,7 @@ import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
-import dev.banyan.server.admin.ImageBackend;
+import dev.banyan.server.admin.image.NodeImages;
 import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
@@ -109,15 +109,11 @@ final class ImageRoutes {
     }
 
     private static String validatedSelectorText(Selector selector) {
-        try {
-            return DeployOptions.defaults()
-                    .withSelector(selector)
-                    .selector()
-                    .orElseThrow()
-                    .toString();
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestException(String.valueOf(e.getMessage()));
-        }
+        return BadRequestException.validating(() -> DeployOptions.defaults()
+                .withSelector(selector)
+                .selector()
+                .orElseThrow()
+                .toString());
     }
 
     static CompletionStage<PushReport> status(ApiRequest request) {
@@ -125,7 +121,7 @@ final class ImageRoutes {
         return request.backend().images().status(request.variable("push"), by.equals("digest"));
     }
 
-    /** @param grantSelector restricts the removal to the client's grant; see {@link ImageBackend#remove} */
+    /** @param grantSelector restricts the removal to the client's grant; see {@link NodeImages#remove} */
     static Route remove(ApiRequest request, String grantSelector, Consumer<CompletionStage<?>> onStart) {
         RemoveImageRequest body = request.body(RemoveImageRequest.class);
         if (body.allTags() && body.image().matches(".*:[^/]*")) {

@@ -6,7 +6,7 @@ import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.topic.store.DurableTopics;
-import dev.banyan.server.admin.TopicBackend;
+import dev.banyan.server.admin.backend.TopicBackend;
 import dev.banyan.server.admin.json.PostReceipt;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -137,7 +137,8 @@ final class KeyedPublication {
     private CompletionStage<HttpResponse> publishWithNewKey() {
         return target.copies() > 0
                 ? claimAndPublish()
-                : backend.isStored(target.topic())
+                : backend.stores()
+                        .isStored(target.topic())
                         .thenComposeAsync(
                                 stored -> stored ? claimAndPublish() : publish.apply(request.messages()),
                                 system.executionContext());
@@ -147,12 +148,13 @@ final class KeyedPublication {
     private CompletionStage<HttpResponse> claimAndPublish() {
         CompletableFuture<Boolean> claimEnded = new CompletableFuture<>();
         return respondFromEarlierOrElse(
-                        backend.claimKey(
-                                target.topic(),
-                                keyAndContentHash,
-                                request.messages().size(),
-                                timeout(),
-                                claimEnded),
+                        backend.stores()
+                                .claim(
+                                        target.topic(),
+                                        keyAndContentHash,
+                                        request.messages().size(),
+                                        timeout(),
+                                        claimEnded),
                         this::publishJournalled)
                 .whenComplete((_, _) -> claimEnded.complete(true));
     }
@@ -241,7 +243,8 @@ final class KeyedPublication {
     private CompletionStage<List<Receipt>> awaitStoredCopies(List<Receipt> found) {
         return target.durableCopies() == 0
                 ? CompletableFuture.completedStage(found)
-                : backend.awaitStored(found.getFirst(), found.getLast().number(), target.durableCopies(), timeout())
+                : backend.stores()
+                        .awaitStored(found.getFirst(), found.getLast().number(), target.durableCopies(), timeout())
                         .thenApply(_ -> found);
     }
 

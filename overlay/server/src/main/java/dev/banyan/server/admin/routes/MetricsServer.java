@@ -1,8 +1,8 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.MetricsSettings;
+import dev.banyan.server.admin.backend.AdminBackend;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpLimits;

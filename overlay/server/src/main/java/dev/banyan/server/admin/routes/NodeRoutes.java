@@ -8,25 +8,18 @@ import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 
 import dev.banyan.overlay.NodeLimits;
-import dev.banyan.overlay.NodeRole;
-import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.access.Caller;
-import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.backend.AdminBackend;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.json.MemberLine;
-import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.NodeBodies.LimitsRequest;
 import dev.banyan.server.admin.request.NodeBodies.RevokeRequest;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -66,30 +59,11 @@ final class NodeRoutes {
     }
 
     static Route members(ApiRequest request) {
-        AdminBackend backend = request.backend();
-        // A node that has left the group cannot measure round trips, but can still list the members.
-        CompletionStage<SortedMap<String, RoundTrip>> roundTrips =
-                backend.roundTrips().exceptionally(_ -> new TreeMap<>());
-        return onSuccess(roundTrips, roundTripsByMember -> {
-            Instant now = Instant.now();
-            Set<String> withKnownLabels = backend.membersWithKnownLabels();
-            Map<String, NodeRole> roles = backend.roles();
-            Map<String, String> sites = backend.sites();
-            Map<String, String> versions = backend.memberVersions();
-            Map<String, Reachability> reachability = backend.reachability();
-            List<MemberLine> members = backend.groupMembers().stream()
-                    .map(member -> MemberLine.of(
-                            member,
-                            now,
-                            roundTripsByMember.get(member.name()),
-                            withKnownLabels.contains(member.name()),
-                            roles.get(member.name()),
-                            sites.get(member.name()),
-                            versions.get(member.name()),
-                            reachability.get(member.name())))
+        return onSuccess(request.backend().members(), all -> {
+            List<MemberLine> visible = all.stream()
                     .filter(member -> request.callerSatisfies(caller -> isVisibleTo(caller, member)))
                     .toList();
-            return ok(Map.of("members", members));
+            return ok(Map.of("members", visible));
         });
     }
 

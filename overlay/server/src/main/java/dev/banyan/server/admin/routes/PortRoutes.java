@@ -1,8 +1,8 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.net.admission.PortGate;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.backend.AdminBackend;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;

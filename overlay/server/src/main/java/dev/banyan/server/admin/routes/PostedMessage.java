@@ -125,11 +125,7 @@ record PostedMessage(ByteString value, Headers headers) {
     }
 
     private static Headers withAnyName(Headers headers, String name, String value) {
-        try {
-            return headers.with(name, value);
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestException(String.valueOf(e.getMessage()));
-        }
+        return BadRequestException.validating(() -> headers.with(name, value));
     }
 
     /** The size that counts against the limit of a message, without a list of recipients. */

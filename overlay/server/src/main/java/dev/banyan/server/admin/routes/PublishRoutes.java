@@ -5,7 +5,7 @@ import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.base.threads.SerialExecutor;
 import dev.banyan.server.admin.AdminSettings;
-import dev.banyan.server.admin.TopicBackend;
+import dev.banyan.server.admin.backend.TopicBackend;
 import dev.banyan.server.admin.json.PostReceipt;
 import dev.banyan.server.admin.json.PublishReport;
 import dev.banyan.server.admin.request.BadRequestException;

@@ -5,8 +5,8 @@ import static dev.banyan.server.admin.routes.Responses.ok;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.threads.ListenerThreads;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.backend.AdminBackend;
 import dev.banyan.server.admin.json.AnswersReport;
 import dev.banyan.server.admin.json.QuestionLine;
 import dev.banyan.server.admin.request.BadRequestException;

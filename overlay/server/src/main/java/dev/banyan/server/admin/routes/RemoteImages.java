@@ -85,10 +85,6 @@ final class RemoteImages {
     }
 
     private static PushedName parseName(String image) {
-        try {
-            return PushedName.parse(image);
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestException(String.valueOf(e.getMessage()));
-        }
+        return BadRequestException.validating(() -> PushedName.parse(image));
     }
 }

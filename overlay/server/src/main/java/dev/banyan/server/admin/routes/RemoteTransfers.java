@@ -51,8 +51,8 @@ final class RemoteTransfers {
 
     private static Set<String> membersInGrant(RemoteRequest request) {
         Caller caller = request.caller();
-        Set<String> labelled = request.backend().membersWithKnownLabels();
-        return request.backend().groupMembers().stream()
+        Set<String> labelled = request.backend().group().membersWithKnownLabels();
+        return request.backend().group().members().stream()
                 .filter(member -> caller.grantSelector().isEmpty() || labelled.contains(member.name()))
                 .filter(member -> caller.includesMember(member.labels()))
                 .map(MemberInfo::name)

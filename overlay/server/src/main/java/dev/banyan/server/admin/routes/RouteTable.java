@@ -28,8 +28,10 @@ import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
 import dev.banyan.overlay.deploy.ClientDeployments;
 import dev.banyan.server.access.Verb;
+import dev.banyan.server.admin.registry.BlobRequests;
+import dev.banyan.server.admin.registry.ImageRequests;
+import dev.banyan.server.admin.registry.ManifestPush;
 import dev.banyan.server.admin.registry.PushRegistry;
-import dev.banyan.server.admin.registry.PushRegistry.Operation;
 import dev.banyan.server.admin.request.RequestValues;
 import dev.banyan.server.admin.routes.ApiRoute.LocalRule;
 import dev.banyan.server.mirror.pushed.PushedName;
@@ -293,25 +295,26 @@ final class RouteTable {
     private static void addRegistryRoutes() {
         get("/v2/").acceptsAnyParameter().remote(can(READ), _ -> PushRegistry.ping());
         get("/v2").acceptsAnyParameter().remote(can(READ), _ -> PushRegistry.ping());
-        addRegistryRoute(POST, "blobs/uploads/", PUSH, Operation.START_UPLOAD);
-        addRegistryRoute(POST, "blobs/uploads", PUSH, Operation.START_UPLOAD);
-        addRegistryRoute(GET, "blobs/uploads/{reference}", PUSH, Operation.UPLOAD_STATUS);
-        addRegistryRoute(PATCH, "blobs/uploads/{reference}", PUSH, Operation.APPEND_TO_UPLOAD);
-        addRegistryRoute(PUT, "blobs/uploads/{reference}", PUSH, Operation.COMPLETE_UPLOAD);
-        addRegistryRoute(DELETE, "blobs/uploads/{reference}", PUSH, Operation.CANCEL_UPLOAD);
-        addRegistryRoute(GET, "blobs/{reference}", READ, Operation.PULL_BLOB);
-        addRegistryRoute(DELETE, "blobs/{reference}", REMOVE, Operation.DELETE_BLOB)
+        addRegistryRoute(POST, "blobs/uploads/", PUSH, BlobRequests::startUpload);
+        addRegistryRoute(POST, "blobs/uploads", PUSH, BlobRequests::startUpload);
+        addRegistryRoute(GET, "blobs/uploads/{reference}", PUSH, BlobRequests::uploadStatus);
+        addRegistryRoute(PATCH, "blobs/uploads/{reference}", PUSH, BlobRequests::appendChunk);
+        addRegistryRoute(PUT, "blobs/uploads/{reference}", PUSH, BlobRequests::completeUpload);
+        addRegistryRoute(DELETE, "blobs/uploads/{reference}", PUSH, BlobRequests::cancelUpload);
+        addRegistryRoute(GET, "blobs/{reference}", READ, BlobRequests::pull);
+        addRegistryRoute(DELETE, "blobs/{reference}", REMOVE, BlobRequests::delete)
                 .audited("remove");
-        addRegistryRoute(GET, "manifests/{reference}", READ, Operation.PULL_MANIFEST);
-        addRegistryRoute(PUT, "manifests/{reference}", PUSH, Operation.PUSH_MANIFEST)
+        addRegistryRoute(GET, "manifests/{reference}", READ, ImageRequests::pull);
+        addRegistryRoute(PUT, "manifests/{reference}", PUSH, ManifestPush::handle)
                 .audited("push");
-        addRegistryRoute(DELETE, "manifests/{reference}", REMOVE, Operation.DELETE_MANIFEST)
+        addRegistryRoute(DELETE, "manifests/{reference}", REMOVE, ImageRequests::delete)
                 .audited("remove");
-        addRegistryRoute(GET, "tags/{reference}", READ, Operation.LIST_TAGS);
-        addRegistryRoute(GET, "referrers/{reference}", READ, Operation.LIST_REFERRERS);
+        addRegistryRoute(GET, "tags/{reference}", READ, ImageRequests::listTags);
+        addRegistryRoute(GET, "referrers/{reference}", READ, ImageRequests::listReferrers);
     }
 
-    private static ApiRoute addRegistryRoute(HttpMethod method, String pathEnd, Verb verb, Operation operation) {
+    private static ApiRoute addRegistryRoute(
+            HttpMethod method, String pathEnd, Verb verb, PushRegistry.Handler handler) {
         RemoteRule rule = named(verb, request -> PushedName.repositoryOf(request.name()));
         return route(method, "/v2/{name...}/" + pathEnd)
                 .acceptsAnyParameter()
@@ -320,7 +323,7 @@ final class RouteTable {
                     String reference = request.pathVariables.getOrDefault("reference", "");
                     return request.gateway()
                             .registry()
-                            .serve(operation, request.http, request.caller(), request.name(), reference);
+                            .serve(handler, request.http, request.caller(), request.name(), reference);
                 });
     }
 

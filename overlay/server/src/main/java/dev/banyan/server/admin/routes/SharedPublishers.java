@@ -3,7 +3,7 @@ package dev.banyan.server.admin.routes;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.base.threads.ListenerThreads;
-import dev.banyan.server.admin.TopicBackend;
+import dev.banyan.server.admin.backend.TopicBackend;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -12,7 +12,7 @@ import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.overlay.topic.SharedDelivery;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.StartPositions;
-import dev.banyan.server.admin.TopicBackend;
+import dev.banyan.server.admin.backend.TopicBackend;
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.TopicBodies.AckRequest;
@@ -187,7 +187,7 @@ final class SubscribeRoutes extends AllDirectives {
         }
         // Save the position even if the session has ended, because it may have saved before this acknowledgement.
         CompletionStage<Done> ended = session.hasEnded() ? session.ended() : session.end();
-        return onSuccess(ended.thenCompose(_ -> backend.savePosition(fullName)), _ -> done);
+        return onSuccess(ended.thenCompose(_ -> backend.stores().savePosition(fullName)), _ -> done);
     }
 
     private ListenOptions parseOptions(TopicAccess access, QueryParameters query) {
@@ -199,15 +199,13 @@ final class SubscribeRoutes extends AllDirectives {
         if (options.basic().slowPolicy() == SlowPolicy.BLOCK) {
             access.checkMayBlock();
         }
-        try {
+        return BadRequestException.validating(() -> {
             // The first withDurableName call only validates the name as given, before the namespace is prefixed.
             ListenOptions named = query.text(DURABLE)
                     .map(name -> options.withDurableName(name).withDurableName(access.namespace() + name))
                     .orElse(options);
             return withDeliveryLimit(named, access, query);
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestException(String.valueOf(e.getMessage()));
-        }
+        });
     }
 
     private ListenOptions withDeliveryLimit(ListenOptions options, TopicAccess access, QueryParameters query) {

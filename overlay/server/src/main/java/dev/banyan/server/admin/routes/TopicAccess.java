@@ -2,8 +2,8 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
-import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.TopicToken;
+import dev.banyan.server.admin.backend.TopicBackend;
 import dev.banyan.server.admin.request.BadRequestException;
 import java.util.List;
 import java.util.Optional;

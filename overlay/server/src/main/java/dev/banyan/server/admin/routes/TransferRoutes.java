@@ -7,7 +7,7 @@ import static dev.banyan.server.admin.routes.Responses.respond;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.withoutRequestTimeout;
 
-import dev.banyan.server.admin.TransferBackend;
+import dev.banyan.server.admin.backend.TransferBackend;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.TransferMembers;
@@ -20,12 +20,18 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Handles the requests about transfers and sent directories on the admin port. */
 final class TransferRoutes {
+    /** Bounds the time for which a request is held. */
+    private static final int WAIT_SECONDS_MAX = 5;
+
+    private static final Pattern PREFERRED_WAIT = Pattern.compile("(?i)(?:^|,)\\s*wait\\s*=\\s*\"?(\\d{1,9})");
+
     private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,18}");
     private static final int LONG_VALUE_BITS = 63;
     private static final String LIST_HINT = "; GET /v1/transfers lists the known transfers";
@@ -55,12 +61,16 @@ final class TransferRoutes {
         return ok(Map.of("transfers", request.backend().transfers().reports()));
     }
 
-    /** Reports a transfer's progress. With a {@link PreferredWait}, first waits up to that long for its end. */
+    /**
+     * Reports a transfer's progress. With the {@code wait} preference of RFC 7240, first waits up to that long for its
+     * end. The RFC requires a server to ignore an invalid preference.
+     */
     static Route progress(LocalRequest request) {
         String id = id(request);
         TransferBackend transfers = request.backend().transfers();
-        Duration wait =
-                request.header(PreferredWait.HEADER).map(PreferredWait::of).orElse(Duration.ZERO);
+        Matcher preference = PREFERRED_WAIT.matcher(request.header("Prefer").orElse(""));
+        Duration wait = Duration.ofSeconds(
+                preference.find() ? Math.min(WAIT_SECONDS_MAX, Integer.parseInt(preference.group(1))) : 0);
         return withoutRequestTimeout(
                 () -> onSuccess(transfers.whenEnded(id, wait), _ -> reportOr404(id, transfers.sendReport(id))));
     }

@@ -4,15 +4,17 @@ import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.deploy.UploadedDeployments;
 import dev.banyan.overlay.deploy.common.UploadedVersion;
-import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VersionedName;
 import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.files.release.scan.SentDirectory;
 import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.access.Verb;
+import dev.banyan.server.admin.backend.AdminBackend;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
@@ -34,42 +36,21 @@ import java.util.stream.Stream;
  * succeeds deletes its upload, unless it is a dry run. Thread-safe; no method blocks.
  */
 public final class UploadCommands {
-    /** The transfers and images of the node. The methods block. */
-    public interface Node {
-        /** Starts a transfer of uploaded content. See {@code FileSender.sendUploaded}. */
-        SendReport send(
-                String name,
-                SourceContent content,
-                Optional<DirectoryHeader> directory,
-                List<String> notes,
-                SendOptions options);
-
-        /** Opens the newest retained version sent under this name, ignoring version numbers. The caller closes it. */
-        Optional<SourceContent> lastSent(String name) throws IOException;
-
-        /**
-         * Pushes the images of an archive.
-         *
-         * @param grantSelector the selector of the grant, which limits the recipients; empty for all members
-         * @param authorise is called with each repository name before anything is recorded, and throws to refuse the
-         *     push
-         */
-        PushReport push(InputStream archive, ImageRequest request, String grantSelector, Consumer<String> authorise);
-    }
 
     private final UploadStore store;
     private final UploadedDeployments deployments;
-    private final Node node;
-    private final Executor blocking;
+    private final AdminBackend backend;
+    private final RemoteSettings settings;
+    private final Executor blocking = ListenerThreads.POOL;
     private final RequestResults<SendReport> sendResults = new RequestResults<>();
     private final RequestResults<PushReport> pushResults = new RequestResults<>();
     private final SentContent sentContent = new SentContent();
 
-    public UploadCommands(UploadStore store, UploadedDeployments deployments, Node node, Executor blocking) {
+    public UploadCommands(UploadStore store, AdminBackend backend, RemoteSettings settings) {
         this.store = store;
-        this.deployments = deployments;
-        this.node = node;
-        this.blocking = blocking;
+        this.deployments = backend.group().deploymentService().uploads();
+        this.backend = backend;
+        this.settings = settings;
     }
 
     /**
@@ -110,7 +91,8 @@ public final class UploadCommands {
             // only if it allows every name of the family.
             case SEND ->
                 caller.can(Verb.SEND, VersionedName.family(name))
-                        ? Stream.of(() -> sentContent.openFor(caller, () -> node.lastSent(name)))
+                        ? Stream.of(() -> sentContent.openFor(
+                                caller, () -> backend.group().sender().lastSent(name)))
                         : Stream.empty();
         };
     }
@@ -204,7 +186,8 @@ public final class UploadCommands {
                                     0, // The sender sets the retention.
                                     List.of())
                             .header());
-            SendReport report = node.send(description.label(), content, directory, description.notes(), options);
+            SendReport report = backend.transfers()
+                    .sendUploaded(description.label(), content, directory, description.notes(), options);
             if (!options.rehearsal()) {
                 sentContent.add(caller, description.index());
                 store.remove(upload);
@@ -234,10 +217,13 @@ public final class UploadCommands {
                 () -> withContent(
                         get(caller, id, Purpose.PUSH),
                         true,
-                        content -> CompletableFuture.completedFuture(node.push(
-                                new ContentStream(content),
-                                request,
-                                caller.grant().permissions().selector(),
-                                authorise))));
+                        content -> CompletableFuture.completedFuture(backend.images()
+                                .push(
+                                        new ContentStream(content),
+                                        settings.uploadBytesMax(),
+                                        settings.addresses(),
+                                        request,
+                                        caller.grant().permissions().selector(),
+                                        authorise))));
     }
 }

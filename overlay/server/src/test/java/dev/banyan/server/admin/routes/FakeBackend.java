@@ -19,6 +19,7 @@ import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.RoundTrip;
+import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.Subscription;
@@ -28,6 +29,7 @@ import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.TransferTraffic;
 import dev.banyan.overlay.base.storage.DurableBackup;
 import dev.banyan.overlay.base.storage.PruneReport;
+import dev.banyan.overlay.base.storage.StorageKind;
 import dev.banyan.overlay.deploy.ClientDeployments;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.engine.state.QuerySignatures;
@@ -35,20 +37,24 @@ import dev.banyan.overlay.engine.state.Tables;
 import dev.banyan.overlay.engine.state.core.Entry;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.files.fetch.Preloads;
+import dev.banyan.overlay.files.fetch.cache.Pins;
 import dev.banyan.overlay.group.status.Bottleneck;
 import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.overlay.group.status.DurableStatus;
 import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.overlay.net.security.MessageSignatures;
 import dev.banyan.overlay.topic.TopicSettings;
-import dev.banyan.server.admin.AdminBackend;
-import dev.banyan.server.admin.ImageBackend;
-import dev.banyan.server.admin.StorageBackend;
-import dev.banyan.server.admin.TopicBackend;
-import dev.banyan.server.admin.TransferBackend;
+import dev.banyan.server.admin.backend.AdminBackend;
+import dev.banyan.server.admin.backend.StorageBackend;
+import dev.banyan.server.admin.backend.TopicBackend;
+import dev.banyan.server.admin.backend.TransferBackend;
+import dev.banyan.server.admin.image.NodeImages;
 import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.RevocationLine;
@@ -72,17 +78,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -90,7 +93,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** A node that answers what it is told to, and remembers what it was asked. */
-final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
+@SuppressWarnings("NullAway") // there is no node, so every method that a test reaches is overridden
+final class FakeBackend extends AdminBackend {
     static final String ID = "node-1/1700000000000/3";
     private volatile long crossSiteLimit;
 
@@ -249,6 +253,10 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     /** What is written is there at once. */
     final Tables tables = new Tables("g", 100, this::written);
 
+    FakeBackend() {
+        super(null, null, null, null, null);
+    }
+
     private CompletionStage<Done> written(String table, Optional<Value> value) {
         known().changed(new Entry("a", table, 1, ++valuesWritten, 1_700_000_000_123L, value), true);
         return CompletableFuture.completedFuture(Done.getInstance());
@@ -278,87 +286,8 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
                 : Optional.empty();
     }
 
-    @Override
-    public List<TransferReport> reports() {
-        calls.add("transfers");
-        return List.of(TRANSFER);
-    }
-
-    @Override
-    public Optional<TransferMembers> recipientProgress(String id) {
-        calls.add("members " + id);
-        return id.equals(ID) ? Optional.of(MEMBERS) : Optional.empty();
-    }
-
-    @Override
-    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
-        calls.add("fetch " + uri + " " + options);
-        return fetch.get();
-    }
-
-    @Override
-    public CompletionStage<SendReport> preload(URI uri, FetchOptions options, SendOptions to, int members) {
-        calls.add("preload " + uri + " " + options.headers() + receivers(to) + " members " + members);
-        return preload.get();
-    }
-
-    @Override
-    public CompletionStage<?> whenEnded(String id, Duration wait) {
-        if (!wait.isZero()) {
-            calls.add("wait " + wait.toSeconds());
-        }
-        return CompletableFuture.completedStage(id);
-    }
-
-    @Override
-    public Optional<SendReport> sendReport(String id) {
-        calls.add("sent " + id);
-        return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
-    }
-
     private static String receivers(SendOptions options) {
         return options.receivers().isEmpty() ? "" : " to " + options.receivers();
-    }
-
-    @Override
-    public SendReport send(Path file, Optional<String> name, SendOptions options) {
-        calls.add("send " + file + name.map(other -> " as " + other).orElse("")
-                + (options.limitBitsPerSecond() == 0 ? "" : " at " + options.limitBitsPerSecond())
-                + receivers(options)
-                + (options.directory().equals(DirectoryOptions.defaults()) ? "" : " " + options.directory()));
-        return send.get();
-    }
-
-    @Override
-    public Flow<ByteString, SendReport, NotUsed> send(String fileName, SendOptions options) {
-        return Flow.<ByteString>create()
-                .initialDelay(backPressure)
-                .fold(ByteString.emptyByteString(), ByteString::concat)
-                .mapError(Throwable.class, failure -> {
-                    calls.add("nothing as " + fileName);
-                    return failure;
-                })
-                .map(content -> {
-                    calls.add("send " + content.utf8String() + " as " + fileName + " at " + options.limitBitsPerSecond()
-                            + receivers(options));
-                    return send.get();
-                });
-    }
-
-    @Override
-    public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory) {
-        calls.add("releases" + directory.map(name -> " of " + name).orElse(""));
-        ReleaseVersion version = new ReleaseVersion(
-                "app", "0123456789abcdef".repeat(4), true, "", ID, "node-1", 1000, 3, false, Instant.EPOCH);
-        return CompletableFuture.completedFuture(
-                new GatheredAnswers<>(new TreeMap<>(Map.of("node-2", List.of(version))), List.of(), List.of("node-3")));
-    }
-
-    @Override
-    public CompletionStage<SendReport> rollback(String directory, Optional<String> version, SendOptions options) {
-        calls.add(
-                "rollback " + directory + version.map(digits -> " to " + digits).orElse("") + receivers(options));
-        return CompletableFuture.completedFuture(SENT);
     }
 
     @Override
@@ -374,145 +303,9 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public Optional<SendReport> limitRate(String id, long bitsPerSecond) {
-        calls.add("limit " + id + " to " + bitsPerSecond);
-        return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
-    }
-
-    @Override
-    public Optional<SendReport> cancel(String id) {
-        calls.add("cancel " + id);
-        return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
-    }
-
-    @Override
     public List<JournalEntry> journal(int limit) {
         calls.add("journal " + limit);
         return List.of(ENTRY);
-    }
-
-    @Override
-    public Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options) {
-        requireTopic(topic);
-        calls.add("subscribe " + topic + " " + options.basic());
-        return deliveries.mapMaterializedValue(_ -> new Subscription() {
-            @Override
-            public CompletionStage<Done> ended() {
-                return subscriptionEnded;
-            }
-
-            @Override
-            public CompletionStage<Done> ready() {
-                return ready;
-            }
-
-            @Override
-            public void cancel() {}
-        });
-    }
-
-    @Override
-    public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options) {
-        return subscribe(pattern, options).map(delivery -> new TopicDelivery<>(pattern, delivery));
-    }
-
-    @Override
-    public String nodeName() {
-        return "a";
-    }
-
-    @Override
-    public Duration topicRetention() {
-        return Duration.ofMinutes(5);
-    }
-
-    @Override
-    public Instant lastTopicInterruption() {
-        return Instant.EPOCH;
-    }
-
-    @Override
-    public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
-        throw new OverlayException("the group was left");
-    }
-
-    @Override
-    public boolean mayPublish(String topic) {
-        return !topic.equals("restricted");
-    }
-
-    @Override
-    public TopicSettings topicSettings() {
-        throw new OverlayException("the group was left");
-    }
-
-    @Override
-    public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
-        requireTopic(topic);
-        calls.add("publish " + topic + " " + options.ack());
-        AtomicLong number = new AtomicLong();
-        return Flow.<byte[]>create().map(value -> {
-            calls.add("value " + new String(value, StandardCharsets.UTF_8));
-            if (value.length == 0) {
-                throw new OverlayException("the group was left");
-            }
-            return new Receipt(topic, PUBLISHER, number.incrementAndGet(), options.ack(), 3, List.of(), false);
-        });
-    }
-
-    @Override
-    public CompletionStage<DurableReport> durableTopics() {
-        return CompletableFuture.completedFuture(new DurableReport(List.of(), List.of(), List.of(), List.of()));
-    }
-
-    @Override
-    public CompletionStage<PurgeResult> purge(String topic, boolean pattern) {
-        return CompletableFuture.completedFuture(
-                new PurgeResult(topic, "a", Instant.EPOCH, true, List.of("a"), Map.of("b", "it is offline")));
-    }
-
-    @Override
-    public CompletionStage<List<PurgeResult>> purges() {
-        return purge("orders.>", true).thenApply(List::of);
-    }
-
-    @Override
-    public CompletionStage<Boolean> isStored(String topic) {
-        return CompletableFuture.completedFuture(false);
-    }
-
-    @Override
-    public CompletionStage<List<Receipt>> claimKey(
-            String topic, String key, int count, Duration timeout, Future<?> ended) {
-        return CompletableFuture.completedFuture(List.of());
-    }
-
-    @Override
-    public CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout) {
-        return CompletableFuture.completedFuture(copies);
-    }
-
-    @Override
-    public CompletionStage<Void> savePosition(String name) {
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public void measureLags() {}
-
-    @Override
-    public CompletionStage<DurableBackup> backUpStore(Path file) {
-        return CompletableFuture.completedFuture(new DurableBackup(file.toString(), 3, 65_536));
-    }
-
-    @Override
-    public CompletionStage<Boolean> deleteDurableName(String name) {
-        return CompletableFuture.completedFuture(true);
-    }
-
-    @Override
-    public CompletionStage<List<TopicReport>> list() {
-        return CompletableFuture.completedFuture(List.of(new TopicReport("news", 1, 3, 12, 400, true)));
     }
 
     @Override
@@ -521,29 +314,16 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public Map<String, String> memberVersions() {
-        return Map.of("a", "0.2.0");
-    }
-
-    @Override
-    public Set<String> membersWithKnownLabels() {
-        return groupMembers().stream().map(MemberInfo::name).collect(Collectors.toSet());
-    }
-
-    @Override
-    public Map<String, NodeRole> roles() {
-        return Map.of("a", NodeRole.EDGE);
-    }
-
-    @Override
-    public List<MemberInfo> groupMembers() {
-        return List.of(new MemberInfo("a", "10.0.0.7:7350", Instant.EPOCH, new TreeMap<>(Map.of("role", "web"))));
-    }
-
-    @Override
-    public CompletionStage<SortedMap<String, RoundTrip>> roundTrips() {
-        return CompletableFuture.completedFuture(
-                new TreeMap<>(Map.of("a", new RoundTrip(Duration.ofMillis(12), true))));
+    public CompletionStage<List<MemberLine>> members() {
+        return CompletableFuture.completedFuture(List.of(MemberLine.of(
+                new MemberInfo("a", "10.0.0.7:7350", Instant.EPOCH, new TreeMap<>(Map.of("role", "web"))),
+                Instant.now(),
+                new RoundTrip(Duration.ofMillis(12), true),
+                true,
+                NodeRole.EDGE,
+                null,
+                "0.2.0",
+                new Reachability(Reachability.DIRECT, null, false, null))));
     }
 
     @Override
@@ -595,11 +375,6 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
         }
     }
 
-    @Override
-    public int messageBytesMax() {
-        return MESSAGE_BYTES_MAX;
-    }
-
     private static void requireTopic(String topic) {
         if (topic.isBlank()) {
             throw new OverlayException("'" + topic + "' is no name of a topic");
@@ -640,29 +415,6 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public Map<String, Reachability> reachability() {
-        return Map.of("a", new Reachability(Reachability.DIRECT, null, false, null));
-    }
-
-    @Override
-    public Map<String, String> sites() {
-        return Map.of();
-    }
-
-    @Override
-    public CompletionStage<BottleneckReport> bottleneck(String id) {
-        return CompletableFuture.completedFuture(BottleneckReport.of(
-                Optional.of(new Bottleneck("node-3", Bottleneck.Cause.LINK, "node-1", "node-3", ""))));
-    }
-
-    @Override
-    public CompletionStage<TransferLinks> links(String id) {
-        TransferTraffic traffic =
-                new TransferTraffic(List.of(new TransferTraffic.Link("node-1", "node-3", 500, true)), List.of());
-        return CompletableFuture.completedFuture(TransferLinks.of(traffic, Map.of("node-3", "us")));
-    }
-
-    @Override
     public long crossSiteLimit() {
         return crossSiteLimit;
     }
@@ -672,17 +424,232 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
         crossSiteLimit = bitsPerSecond;
     }
 
-    /** Refuses every command, as a node without that deployment does. */
     @Override
     public TransferBackend transfers() {
-        return this;
+        return new TransferBackend(null, null) {
+            @Override
+            public List<TransferReport> reports() {
+                calls.add("transfers");
+                return List.of(TRANSFER);
+            }
+
+            @Override
+            public Optional<TransferMembers> recipientProgress(String id) {
+                calls.add("members " + id);
+                return id.equals(ID) ? Optional.of(MEMBERS) : Optional.empty();
+            }
+
+            @Override
+            public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
+                calls.add("fetch " + uri + " " + options);
+                return fetch.get();
+            }
+
+            @Override
+            public CompletionStage<SendReport> preload(URI uri, FetchOptions options, SendOptions to, int members) {
+                calls.add("preload " + uri + " " + options.headers() + receivers(to) + " members " + members);
+                return preload.get();
+            }
+
+            @Override
+            public CompletionStage<?> whenEnded(String id, Duration wait) {
+                if (!wait.isZero()) {
+                    calls.add("wait " + wait.toSeconds());
+                }
+                return CompletableFuture.completedStage(id);
+            }
+
+            @Override
+            public Optional<SendReport> sendReport(String id) {
+                calls.add("sent " + id);
+                return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
+            }
+
+            @Override
+            public SendReport send(Path file, Optional<String> name, SendOptions options) {
+                calls.add("send " + file + name.map(other -> " as " + other).orElse("")
+                        + (options.limitBitsPerSecond() == 0 ? "" : " at " + options.limitBitsPerSecond())
+                        + receivers(options)
+                        + (options.directory().equals(DirectoryOptions.defaults()) ? "" : " " + options.directory()));
+                return send.get();
+            }
+
+            @Override
+            public Flow<ByteString, SendReport, NotUsed> send(String fileName, SendOptions options) {
+                return Flow.<ByteString>create()
+                        .initialDelay(backPressure)
+                        .fold(ByteString.emptyByteString(), ByteString::concat)
+                        .mapError(Throwable.class, failure -> {
+                            calls.add("nothing as " + fileName);
+                            return failure;
+                        })
+                        .map(content -> {
+                            calls.add("send " + content.utf8String() + " as " + fileName + " at "
+                                    + options.limitBitsPerSecond() + receivers(options));
+                            return send.get();
+                        });
+            }
+
+            @Override
+            public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory) {
+                calls.add("releases" + directory.map(name -> " of " + name).orElse(""));
+                ReleaseVersion version = new ReleaseVersion(
+                        "app", "0123456789abcdef".repeat(4), true, "", ID, "node-1", 1000, 3, false, Instant.EPOCH);
+                return CompletableFuture.completedFuture(new GatheredAnswers<>(
+                        new TreeMap<>(Map.of("node-2", List.of(version))), List.of(), List.of("node-3")));
+            }
+
+            @Override
+            public CompletionStage<SendReport> rollback(
+                    String directory, Optional<String> version, SendOptions options) {
+                calls.add("rollback " + directory
+                        + version.map(digits -> " to " + digits).orElse("") + receivers(options));
+                return CompletableFuture.completedFuture(SENT);
+            }
+
+            @Override
+            public Optional<SendReport> limitRate(String id, long bitsPerSecond) {
+                calls.add("limit " + id + " to " + bitsPerSecond);
+                return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
+            }
+
+            @Override
+            public Optional<SendReport> cancel(String id) {
+                calls.add("cancel " + id);
+                return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
+            }
+
+            @Override
+            public CompletionStage<BottleneckReport> bottleneck(String id) {
+                return CompletableFuture.completedFuture(BottleneckReport.of(
+                        Optional.of(new Bottleneck("node-3", Bottleneck.Cause.LINK, "node-1", "node-3", ""))));
+            }
+
+            @Override
+            public CompletionStage<TransferLinks> links(String id) {
+                TransferTraffic traffic = new TransferTraffic(
+                        List.of(new TransferTraffic.Link("node-1", "node-3", 500, true)), List.of());
+                return CompletableFuture.completedFuture(TransferLinks.of(traffic, Map.of("node-3", "us")));
+            }
+        };
     }
 
     @Override
     public TopicBackend topics() {
-        return this;
+        return new TopicBackend(null, null) {
+            @Override
+            public Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options) {
+                requireTopic(topic);
+                calls.add("subscribe " + topic + " " + options.basic());
+                return deliveries.mapMaterializedValue(_ -> new Subscription() {
+                    @Override
+                    public CompletionStage<Done> ended() {
+                        return subscriptionEnded;
+                    }
+
+                    @Override
+                    public CompletionStage<Done> ready() {
+                        return ready;
+                    }
+
+                    @Override
+                    public void cancel() {}
+                });
+            }
+
+            @Override
+            public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(
+                    String pattern, ListenOptions options) {
+                return subscribe(pattern, options).map(delivery -> new TopicDelivery<>(pattern, delivery));
+            }
+
+            @Override
+            public String nodeName() {
+                return "a";
+            }
+
+            @Override
+            public Duration topicRetention() {
+                return Duration.ofMinutes(5);
+            }
+
+            @Override
+            public Instant lastTopicInterruption() {
+                return Instant.EPOCH;
+            }
+
+            @Override
+            public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
+                throw new OverlayException("the group was left");
+            }
+
+            @Override
+            public boolean mayPublish(String topic) {
+                return !topic.equals("restricted");
+            }
+
+            @Override
+            public TopicSettings topicSettings() {
+                throw new OverlayException("the group was left");
+            }
+
+            @Override
+            public Flow<byte[], Receipt, NotUsed> publish(
+                    String topic, PublisherOptions options, AckRequirement requirement) {
+                requireTopic(topic);
+                calls.add("publish " + topic + " " + options.ack());
+                AtomicLong number = new AtomicLong();
+                return Flow.<byte[]>create().map(value -> {
+                    calls.add("value " + new String(value, StandardCharsets.UTF_8));
+                    if (value.length == 0) {
+                        throw new OverlayException("the group was left");
+                    }
+                    return new Receipt(topic, PUBLISHER, number.incrementAndGet(), options.ack(), 3, List.of(), false);
+                });
+            }
+
+            @Override
+            public CompletionStage<DurableReport> durableTopics() {
+                return CompletableFuture.completedFuture(new DurableReport(List.of(), List.of(), List.of(), List.of()));
+            }
+
+            @Override
+            public CompletionStage<PurgeResult> purge(String topic, boolean pattern) {
+                return CompletableFuture.completedFuture(
+                        new PurgeResult(topic, "a", Instant.EPOCH, true, List.of("a"), Map.of("b", "it is offline")));
+            }
+
+            @Override
+            public CompletionStage<List<PurgeResult>> purges() {
+                return purge("orders.>", true).thenApply(List::of);
+            }
+
+            @Override
+            public void measureLags() {}
+
+            @Override
+            public CompletionStage<DurableBackup> backUpStore(Path file) {
+                return CompletableFuture.completedFuture(new DurableBackup(file.toString(), 3, 65_536));
+            }
+
+            @Override
+            public CompletionStage<Boolean> deleteDurableName(String name) {
+                return CompletableFuture.completedFuture(true);
+            }
+
+            @Override
+            public CompletionStage<List<TopicReport>> list() {
+                return CompletableFuture.completedFuture(List.of(new TopicReport("news", 1, 3, 12, 400, true)));
+            }
+
+            @Override
+            public int messageBytesMax() {
+                return MESSAGE_BYTES_MAX;
+            }
+        };
     }
 
+    /** Refuses every command, as a node without that deployment does. */
     @Override
     public ClientDeployments deployments() {
         return (ClientDeployments) Proxy.newProxyInstance(
@@ -694,23 +661,42 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
-    public ImageBackend images() {
-        return (ImageBackend) Proxy.newProxyInstance(
-                ImageBackend.class.getClassLoader(),
-                new Class<?>[] {ImageBackend.class},
-                (proxy, method, arguments) -> {
-                    throw new OverlayException("there is no such image");
-                });
+    public NodeImages images() {
+        throw new OverlayException("there is no such image");
     }
 
     @Override
     public StorageBackend storage() {
-        return (StorageBackend) Proxy.newProxyInstance(
-                StorageBackend.class.getClassLoader(),
-                new Class<?>[] {StorageBackend.class},
-                (proxy, method, arguments) -> CompletableFuture.completedStage(
-                        method.getName().equals("prune")
-                                ? new PruneReport(true, 0, 0, List.of(), List.of())
-                                : new StorageReport(new TreeMap<>(), List.of(), List.of())));
+        return new StorageBackend(null, null) {
+            @Override
+            public CompletionStage<StorageReport> localUsage() {
+                return CompletableFuture.completedStage(new StorageReport(new TreeMap<>(), List.of(), List.of()));
+            }
+
+            @Override
+            public CompletionStage<PruneReport> prune(Set<StorageKind> kinds, boolean dryRun) {
+                return CompletableFuture.completedStage(new PruneReport(true, 0, 0, List.of(), List.of()));
+            }
+
+            @Override
+            public CompletionStage<PinReport.Added> pin(Pins.Pin pin, List<Preloads.Item> files, List<String> to) {
+                return CompletableFuture.completedStage(new PinReport.Added(new TreeMap<>(), 0, List.of(), List.of()));
+            }
+
+            @Override
+            public CompletionStage<PinReport.Removed> unpin(String name, List<String> to) {
+                return CompletableFuture.completedStage(new PinReport.Removed(List.of(), List.of(), List.of()));
+            }
+
+            @Override
+            public CompletionStage<PinReport.Listed> pins(String prefix) {
+                return CompletableFuture.completedStage(new PinReport.Listed(new TreeMap<>(), List.of(), List.of()));
+            }
+
+            @Override
+            public CompletionStage<StorageReport> memberUsage(Optional<Selector> selector) {
+                return localUsage();
+            }
+        };
     }
 }

@@ -53,7 +53,7 @@ final class TopicNode implements AutoCloseable {
     }
 
     AdminClient client() {
-        return new AdminClient(NodeAddress.find(config, List.of()));
+        return AdminClient.of(NodeAddress.find(config, List.of()));
     }
 
     /** Begins a request with the admin token. */

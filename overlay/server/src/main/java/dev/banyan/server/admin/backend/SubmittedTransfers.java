@@ -1,4 +1,4 @@
-package dev.banyan.server.daemon;
+package dev.banyan.server.admin.backend;
 
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.MemberResult;
@@ -10,6 +10,7 @@ import dev.banyan.overlay.TransferProgress;
 import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.server.admin.json.CrossSite;
 import dev.banyan.server.admin.json.HookLine;
@@ -47,9 +48,8 @@ final class SubmittedTransfers {
 
     private static final int BITS_PER_BYTE = 8;
 
-    private final String nodeName;
+    private final OverlayNode node;
     private final GroupMember group;
-    private final int retainedMax;
     /** By transfer ID, oldest first. Finished transfers are evicted when the size exceeds {@link #retainedMax}. */
     private final Map<String, Submission> submissions = new LinkedHashMap<>();
 
@@ -60,11 +60,9 @@ final class SubmittedTransfers {
     private record Submission(
             Transfer transfer, CompletableFuture<TransferResult> completion, String fileName, SendOptions options) {}
 
-    /** @param retainedMax the number of transfers to retain; running ones are never evicted */
-    SubmittedTransfers(String nodeName, GroupMember group, int retainedMax) {
-        this.nodeName = nodeName;
+    SubmittedTransfers(OverlayNode node, GroupMember group) {
+        this.node = node;
         this.group = group;
-        this.retainedMax = retainedMax;
     }
 
     /**
@@ -87,6 +85,8 @@ final class SubmittedTransfers {
                         Objects.requireNonNullElse(cause, failure).getMessage());
             }
         });
+        // Running transfers are never evicted.
+        int retainedMax = node.settings().group().coordinator().endedMax();
         synchronized (submissions) {
             submissions.put(transfer.id(), submission);
             Iterator<Submission> oldestFirst = submissions.values().iterator();
@@ -167,7 +167,7 @@ final class SubmittedTransfers {
      */
     Optional<SendReport> cancel(String id) {
         requireNotEnded(id);
-        String reason = "cancelled by an operator on " + nodeName;
+        String reason = "cancelled by an operator on " + node.name();
         Optional<SendReport> known = applyAndReport(id, transfer -> {
             LOG.info("cancelling transfer {} on request", id);
             transfer.cancel(reason);
@@ -179,7 +179,8 @@ final class SubmittedTransfers {
     private Optional<SendReport> cancelDownload(TransferId id, String reason) {
         Optional<TransferStatus> download = group.history()
                 .transfer(id)
-                .filter(status -> status.source().equals(nodeName) && status.state() == TransferStatus.State.RECEIVING);
+                .filter(status ->
+                        status.source().equals(node.name()) && status.state() == TransferStatus.State.RECEIVING);
         download.ifPresent(status -> {
             LOG.info("cancelling download {} of {} on request", id, status.fileName());
             group.fetches().cancel(id, reason);
@@ -285,7 +286,7 @@ final class SubmittedTransfers {
                 .filter(member -> member.address().equals(NodeId.OUTBOUND))
                 .map(MemberInfo::name)
                 .collect(Collectors.toSet());
-        return CrossSite.estimate(dryRun, nodeName, sites, outboundOnlyMembers);
+        return CrossSite.estimate(dryRun, node.name(), sites, outboundOnlyMembers);
     }
 
     private SendReport.DryRun dryRunReport(TransferResult result, SendOptions options) {

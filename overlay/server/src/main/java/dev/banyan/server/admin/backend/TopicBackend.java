@@ -1,4 +1,4 @@
-package dev.banyan.server.daemon;
+package dev.banyan.server.admin.backend;
 
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Delivery;
@@ -15,10 +15,10 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.base.storage.DurableBackup;
 import dev.banyan.overlay.group.status.DurableReport;
-import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.overlay.topic.TopicSettings;
-import dev.banyan.server.admin.TopicBackend;
+import dev.banyan.overlay.topic.store.DurableTopics;
 import dev.banyan.server.admin.json.TopicReport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,23 +26,34 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Executes the admin API's requests about topics. Thread-safe. */
-record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBackend {
+/** The topics behind the admin API. The threading rules of {@link AdminBackend} apply. */
+public class TopicBackend {
+    private final OverlayNode node;
+    private final GroupMember group;
 
-    @Override
+    protected TopicBackend(OverlayNode node, GroupMember group) {
+        this.node = node;
+        this.group = group;
+    }
+
+    /**
+     * Returns a source that subscribes to the topic on each materialization. It must not read ahead, as the operator {@code
+     * filter} does, because each subscriber would then retain its own copy of a message.
+     *
+     * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
+     */
     public Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options) {
         return group.topic(topic, TopicCodec.bytes())
                 .subscribe(options)
                 .mapOption(next -> Optional.of(next).filter(_ -> !announcesLostPublisher(next)));
     }
 
-    @Override
+    /** As {@link #subscribe}, for all topics that match a pattern. */
     public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options) {
         return group.topics(pattern, TopicCodec.bytes())
                 .subscribe(options)
@@ -54,37 +65,45 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
         return delivery.marksInterruption() && !delivery.publisher().equals(PublisherId.NONE);
     }
 
-    @Override
+    /** Returns this node's name, as it appears in the IDs of its publishers. */
     public String nodeName() {
-        return settings.name();
+        return node.settings().name();
     }
 
-    @Override
+    /** Returns how long the messages of a closed publisher are retained. */
     public Duration topicRetention() {
-        return settings.group().live().retain();
+        return node.settings().group().live().retain();
     }
 
-    @Override
+    /**
+     * Returns when this node's subscriptions were last interrupted; {@link Instant#EPOCH} if not since the first call,
+     * which starts the tracking.
+     */
     public Instant lastTopicInterruption() {
         return group.lastTopicInterruption();
     }
 
-    @Override
+    /** Opens a publisher; see {@link dev.banyan.overlay.Topic#publisher(PublisherOptions, AckRequirement)}. */
     public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
         return group.topic(topic, TopicCodec.bytes()).publisher(options, requirement);
     }
 
-    @Override
+    /** Returns whether this node's own {@code banyan.topic.from} lets it publish on a topic. */
     public boolean mayPublish(String topic) {
         return topicSettings().permissions().publishers().permits(topic, nodeName());
     }
 
-    @Override
+    /** Returns the settings of this node's publishers and subscriptions. */
     public TopicSettings topicSettings() {
-        return settings.topic();
+        return node.settings().topic();
     }
 
-    @Override
+    /**
+     * Returns a flow that opens a publisher on each materialization and emits acknowledgements in order; see {@link
+     * dev.banyan.overlay.Publisher#flow}. The flow waits for the required subscribers before it publishes.
+     *
+     * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
+     */
     public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
         Topic<byte[]> bytesTopic = group.topic(topic, TopicCodec.bytes());
         return Flow.<byte[], Receipt, NotUsed>fromMaterializer(
@@ -109,60 +128,48 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
         }
     }
 
-    @Override
+    /** Returns the stores and the durable subscribers of the group. */
     public CompletionStage<DurableReport> durableTopics() {
         return group.durableTopics().report(group.memberNames());
     }
 
-    @Override
+    /**
+     * Purges a topic, or the topics that match a pattern.
+     *
+     * @throws dev.banyan.overlay.OverlayException if the name or pattern is invalid
+     */
     public CompletionStage<PurgeResult> purge(String topic, boolean isPattern) {
         return isPattern
                 ? group.topics(topic, TopicCodec.bytes()).purge()
                 : group.topic(topic, TopicCodec.bytes()).purge();
     }
 
-    @Override
+    /** Returns the latest purges, newest first. */
     public CompletionStage<List<PurgeResult>> purges() {
         return group.durableTopics().purges();
     }
 
-    @Override
-    public CompletionStage<Boolean> isStored(String topic) {
-        return group.durableTopics().isStored(topic);
+    /** Returns the client of the nodes that record durable topics. */
+    public DurableTopics stores() {
+        return group.durableTopics();
     }
 
-    @Override
-    public CompletionStage<List<Receipt>> claimKey(
-            String topic, String key, int count, Duration timeout, Future<?> ended) {
-        return group.durableTopics().claim(topic, key, count, timeout, ended);
-    }
-
-    @Override
-    public CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout) {
-        return group.durableTopics().awaitStored(first, last, copies, timeout);
-    }
-
-    @Override
-    public CompletionStage<Void> savePosition(String name) {
-        return group.durableTopics().savePosition(name);
-    }
-
-    @Override
+    /** Starts measuring the lag of this node's durable subscribers for status reports, unless recently measured. */
     public void measureLags() {
         group.durableTopics().measureLags();
     }
 
-    @Override
+    /** Copies this node's stored messages to a new file. */
     public CompletionStage<DurableBackup> backUpStore(Path file) {
         return group.durableTopics().backUp(file);
     }
 
-    @Override
+    /** Deletes a durable subscriber of this node, and returns whether it existed. Fails while the name is in use. */
     public CompletionStage<Boolean> deleteDurableName(String name) {
         return group.deleteDurableName(name);
     }
 
-    @Override
+    /** Returns the known topics, sorted by name. */
     public CompletionStage<List<TopicReport>> list() {
         return group.topicsAtRoot()
                 .thenCombine(
@@ -178,8 +185,8 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
                                 .toList());
     }
 
-    @Override
+    /** Returns the maximum size of a published message. */
     public int messageBytesMax() {
-        return settings.topic().messageBytesMax();
+        return node.settings().topic().messageBytesMax();
     }
 }

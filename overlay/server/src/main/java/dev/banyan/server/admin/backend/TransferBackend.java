@@ -1,4 +1,4 @@
-package dev.banyan.server.daemon;
+package dev.banyan.server.admin.backend;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
@@ -7,16 +7,16 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.base.threads.ListenerThreads;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.release.store.StoredImages;
 import dev.banyan.overlay.group.status.JsonNumbers;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.member.GroupMember;
-import dev.banyan.server.admin.TransferBackend;
 import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.CrossSite;
 import dev.banyan.server.admin.json.HookLine;
@@ -38,30 +38,32 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
-/** Executes the admin API's requests about transfers, releases and downloads. Thread-safe. */
-final class NodeTransfers implements TransferBackend {
-    private final String nodeName;
+/**
+ * The transfers, releases and downloads behind the admin API. The threading rules of {@link AdminBackend} apply; only {@link #send(Path, Optional,
+ * SendOptions)} and {@link #sendUploaded} block.
+ */
+public class TransferBackend {
+    private final OverlayNode node;
     private final GroupMember group;
     private final SubmittedTransfers submitted;
 
-    NodeTransfers(OverlayNode node, GroupMember group) {
-        this.nodeName = node.name();
+    protected TransferBackend(OverlayNode node, GroupMember group) {
+        this.node = node;
         this.group = group;
-        this.submitted = new SubmittedTransfers(
-                nodeName, group, node.settings().group().coordinator().endedMax());
+        this.submitted = new SubmittedTransfers(node, group);
     }
 
-    @Override
+    /** Finds a transfer's bottleneck: the slowest recipient's if this node is the source, otherwise this node's. */
     public CompletionStage<BottleneckReport> bottleneck(String id) {
         return group.bottleneck(id).thenApply(BottleneckReport::of);
     }
 
-    @Override
+    /** Asks each member which peers sent it a transfer's content. */
     public CompletionStage<TransferLinks> links(String id) {
         return group.surveyTraffic(id).thenApply(survey -> TransferLinks.of(survey.traffic(), survey.sites()));
     }
 
-    @Override
+    /** Returns the running and recently finished transfers, oldest first. */
     public List<TransferReport> reports() {
         return group.transfers().stream().map(this::toReport).toList();
     }
@@ -109,14 +111,17 @@ final class NodeTransfers implements TransferBackend {
         return StoredImages.isRepositoryName(name) ? "image " + StoredImages.readableName(name) : "version of " + name;
     }
 
-    @Override
+    /**
+     * Returns each recipient's progress as far as this node knows it; empty if the transfer is not in {@link
+     * #reports}.
+     */
     public Optional<TransferMembers> recipientProgress(String id) {
         TransferId transfer = TransferId.parse(id);
         return group.history()
                 .transfer(transfer)
                 .map(status -> new TransferMembers(
                         toReport(status),
-                        status.source().equals(nodeName)
+                        status.source().equals(node.name())
                                 ? group.history().recipients(transfer).stream()
                                         .map(r -> new TransferMembers.Member(
                                                 r.member(),
@@ -135,14 +140,21 @@ final class NodeTransfers implements TransferBackend {
                 .map(outcome -> outcome == TransferStatus.Outcome.COMPLETE ? "VERIFIED" : outcome.name())
                 .orElse("RECEIVING");
         return new TransferMembers.Member(
-                nodeName,
+                node.name(),
                 state,
                 status.verifiedBytes(),
                 status.detail(),
                 status.hook().map(HookLine::of).orElse(null));
     }
 
-    @Override
+    /**
+     * Starts sending a file or directory. A directory is scanned before this method returns, so for a directory, call
+     * it on a dispatcher for blocking work.
+     *
+     * @param file an absolute path
+     * @param name the name under which recipients store it; empty to use the file name
+     * @throws dev.banyan.overlay.OverlayException if the transfer cannot start
+     */
     public SendReport send(Path file, Optional<String> name, SendOptions options) {
         return submitted.register(
                 group.sender().sendWithWarnings(file, name, options),
@@ -151,12 +163,24 @@ final class NodeTransfers implements TransferBackend {
                 options);
     }
 
-    /** Registers the transfer of an upload, which has just started. */
-    SendReport registerUpload(Transfer transfer, String name, SendOptions options) {
-        return submitted.register(transfer, "the upload of " + name, name, options);
+    /** Starts a transfer of uploaded content, and blocks meanwhile. See {@code FileSender.sendUploaded}. */
+    public SendReport sendUploaded(
+            String name,
+            SourceContent content,
+            Optional<DirectoryHeader> directory,
+            List<String> notes,
+            SendOptions options) {
+        return submitted.register(
+                group.sender().sendUploaded(name, content, directory, notes, options),
+                "the upload of " + name,
+                name,
+                options);
     }
 
-    @Override
+    /**
+     * Sends the incoming bytes as a file; see {@link dev.banyan.overlay.Group#send(String, Source, SendOptions)}. The
+     * flow emits one report, after the input has ended.
+     */
     public Flow<ByteString, SendReport, NotUsed> send(String fileName, SendOptions options) {
         return Flow.<ByteString>create()
                 .prefixAndTail(0)
@@ -176,18 +200,28 @@ final class NodeTransfers implements TransferBackend {
                                 .thenApply(whole -> submitted.report(whole.id()).orElseThrow()));
     }
 
-    @Override
+    /**
+     * Queries all members for their versions of received directories; see {@link dev.banyan.overlay.Group#releases}.
+     */
     public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory) {
         return group.releases(directory);
     }
 
-    @Override
+    /**
+     * Rolls a directory back; see {@link dev.banyan.overlay.Group#rollback}.
+     *
+     * @return the initial progress of the rollback
+     */
     public CompletionStage<SendReport> rollback(String directory, Optional<String> version, SendOptions options) {
         return group.rollback(directory, version, options)
                 .thenApply(transfer -> submitted.register(transfer, "a rollback of " + directory, directory, options));
     }
 
-    @Override
+    /**
+     * Downloads a URL through the group's cache; see {@link dev.banyan.overlay.Group#fetch}.
+     *
+     * @throws dev.banyan.overlay.OverlayException if the download cannot start
+     */
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
         return group.fetchRequests().fetch(uri, options, output).exceptionallyCompose(failure -> {
             boolean isOriginUnreachable = OriginException.findIn(failure)
@@ -203,7 +237,13 @@ final class NodeTransfers implements TransferBackend {
         });
     }
 
-    @Override
+    /**
+     * Preloads a URL into other members' caches; see {@link dev.banyan.overlay.Group#preload}.
+     *
+     * @param recipientCount the number of recipients to choose at random; 0 for all that {@code sendOptions} selects
+     * @return the initial progress of the transfer
+     * @throws dev.banyan.overlay.OverlayException if the download cannot start
+     */
     public CompletionStage<SendReport> preload(
             URI uri, FetchOptions options, SendOptions sendOptions, int recipientCount) {
         return (recipientCount == 0
@@ -224,7 +264,7 @@ final class NodeTransfers implements TransferBackend {
             // A member that is too busy to respond can still receive content.
             List<String> others = new ArrayList<>(survey.silent());
             survey.members().forEach(member -> others.add(member.name()));
-            others.remove(nodeName);
+            others.remove(node.name());
             if (others.isEmpty()) {
                 throw new OverlayException("this node is the only known member of its group");
             }
@@ -239,22 +279,32 @@ final class NodeTransfers implements TransferBackend {
         });
     }
 
-    @Override
+    /** Returns the progress of a transfer that was started through this API; empty if the ID is unknown. */
     public Optional<SendReport> sendReport(String id) {
         return submitted.report(id);
     }
 
-    @Override
+    /** Completes normally when a transfer started through this API ends or {@code wait} elapses; at once if the ID is unknown. */
     public CompletionStage<?> whenEnded(String id, Duration wait) {
         return submitted.awaitEnd(id, wait);
     }
 
-    @Override
+    /**
+     * Limits each node's send rate for a transfer that was started through this API; empty if the ID is unknown.
+     *
+     * @param bitsPerSecond 0 for no limit
+     * @throws dev.banyan.overlay.OverlayException if the transfer has ended
+     */
     public Optional<SendReport> limitRate(String id, long bitsPerSecond) {
         return submitted.limit(id, bitsPerSecond).or(() -> refuseIfSupply(id));
     }
 
-    @Override
+    /**
+     * Cancels, on all members, a transfer that was started through this API or a download that this node started.
+     * Returns empty if the ID is unknown.
+     *
+     * @throws dev.banyan.overlay.OverlayException if the transfer has ended
+     */
     public Optional<SendReport> cancel(String id) {
         return submitted.cancel(id).or(() -> refuseIfSupply(id));
     }

@@ -1,4 +1,4 @@
-package dev.banyan.server.daemon;
+package dev.banyan.server.admin.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("long")
-class NodeAdminTest {
+class AdminBackendTest {
     @RegisterExtension
     final BanyanCluster cluster = BanyanCluster.of("a").withGroup("g");
 
@@ -21,7 +21,7 @@ class NodeAdminTest {
     void aRebuiltGroupIsInTheEventLogAndBecomesHealthyAgain() {
         OverlayNode node = (OverlayNode) cluster.node("a");
         GroupMember group = node.member("g");
-        NodeAdmin admin = new NodeAdmin(node, group, null, () -> null);
+        AdminBackend admin = new AdminBackend(node, group, null, HealthProbe.start(node, group), () -> null);
 
         CoreFault.in(group, "injected by the test");
 

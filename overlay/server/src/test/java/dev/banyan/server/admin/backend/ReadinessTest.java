@@ -1,4 +1,4 @@
-package dev.banyan.server.daemon;
+package dev.banyan.server.admin.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.banyan.server.daemon;
+package dev.banyan.server.admin.backend;
 
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.node.OverlayNode;
@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** Collects the facts from which {@link Readiness} decides a node's health. Thread-safe. */
-final class HealthProbe {
+public final class HealthProbe {
     private static final int POLL_INTERVAL_SECONDS = 2;
 
     private final OverlayNode node;
@@ -20,15 +20,21 @@ final class HealthProbe {
     /** Cached, because each call of toCompletableFuture() adds a callback that is retained until the node stops. */
     private final CompletableFuture<?> ended;
 
-    HealthProbe(OverlayNode node, GroupMember group) {
+    private HealthProbe(OverlayNode node, GroupMember group) {
         this.node = node;
         this.group = group;
         this.readiness = new Readiness(node.settings().edge().isEdge());
         this.ended = node.ended().toCompletableFuture();
     }
 
+    public static HealthProbe start(OverlayNode node, GroupMember group) {
+        HealthProbe probe = new HealthProbe(node, group);
+        probe.pollUntilStopped();
+        return probe;
+    }
+
     /** Polls a core node's membership, so that {@link Readiness} notices each join and rejoin. Call once. */
-    void pollUntilStopped() {
+    private void pollUntilStopped() {
         if (ended.isDone() || node.settings().edge().isEdge()) {
             return;
         }

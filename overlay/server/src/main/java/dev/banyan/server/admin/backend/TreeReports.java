@@ -1,4 +1,4 @@
-package dev.banyan.server.daemon;
+package dev.banyan.server.admin.backend;
 
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.TreeSurvey;

@@ -1,4 +1,4 @@
-package dev.banyan.server.daemon;
+package dev.banyan.server.admin.backend;
 
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.base.storage.PruneReport;
@@ -8,7 +8,6 @@ import dev.banyan.overlay.files.fetch.cache.Pins;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.member.GroupMember;
-import dev.banyan.server.admin.StorageBackend;
 import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.admin.json.StorageReport;
 import java.util.List;
@@ -20,10 +19,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Executes the admin API's requests about disk space. Thread-safe. */
-record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend {
+/** The admin API's operations on disk space: reporting usage, pruning, and pinning files against eviction. Thread-safe; no method blocks. */
+public class StorageBackend {
+    private final OverlayNode node;
+    private final GroupMember group;
 
-    @Override
+    protected StorageBackend(OverlayNode node, GroupMember group) {
+        this.node = node;
+        this.group = group;
+    }
+
+    /** Measures this node's disk usage. */
     public CompletionStage<StorageReport> localUsage() {
         return CompletableFuture.supplyAsync(
                 () -> new StorageReport(
@@ -31,7 +37,7 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
                 Callbacks.POOL);
     }
 
-    @Override
+    /** Collects the disk usage of the members that match the selector, or of all members if it is empty. */
     public CompletionStage<StorageReport> memberUsage(Optional<Selector> selector) {
         return group.storageSurvey()
                 .ask(selector)
@@ -45,17 +51,19 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
                                 .toList()));
     }
 
-    @Override
+    /** Removes this node's unprotected items of the given kinds. */
     public CompletionStage<PruneReport> prune(Set<StorageKind> kinds, boolean dryRun) {
         return CompletableFuture.supplyAsync(() -> node.storage().budget().prune(kinds, dryRun), Callbacks.POOL);
     }
 
     /**
-     * Exempts files from cache eviction. If the cache entries of some files cannot be determined, the pin is merged
+     * Pins files under the name and version of {@code pin} on the members that {@code to} selects, or on all members if
+     * it is empty. This node is always skipped.
+     *
+     * <p>A pin exempts files from cache eviction. If the cache entries of some files cannot be determined, the pin is merged
      * with the earlier pin of that name, which might cover those files. The merged pin has no version, so the next
      * preload replaces it.
      */
-    @Override
     public CompletionStage<PinReport.Added> pin(Pins.Pin pin, List<Preloads.Item> files, List<String> to) {
         return group.fetches()
                 .preloads()
@@ -69,7 +77,7 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
                                 answers.byMember(), found.skipped(), answers.without(), answers.silent())));
     }
 
-    @Override
+    /** Removes a pin from the members that {@code to} selects, or from all members if it is empty. */
     public CompletionStage<PinReport.Removed> unpin(String name, List<String> to) {
         return group.pinSurvey()
                 .unpin(name, to)
@@ -82,7 +90,7 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
                         answers.silent()));
     }
 
-    @Override
+    /** Asks all members for the pins whose names start with {@code prefix}. */
     public CompletionStage<PinReport.Listed> pins(String prefix) {
         return group.pinSurvey()
                 .list(prefix, List.of())
