@@ -80,7 +80,7 @@ public final class StandaloneNode implements NodeHandle {
 
     /** Creates the CLI's client. Not cached, because the node writes its address and token only after it starts. */
     private dev.banyan.server.cli.client.AdminClient cliClient() {
-        return new dev.banyan.server.cli.client.AdminClient(NodeAddress.find(launcher.configFile(), List.of()));
+        return dev.banyan.server.cli.client.AdminClient.of(NodeAddress.find(launcher.configFile(), List.of()));
     }
 
     @Override

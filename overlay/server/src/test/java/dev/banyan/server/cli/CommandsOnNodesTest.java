@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.cli.client.AdminClient;
@@ -67,12 +68,12 @@ class CommandsOnNodesTest {
         second = start(
                 "b",
                 "seed-nodes = [\""
-                        + new AdminClient(NodeAddress.find(config("a"), List.of()))
+                        + AdminClient.of(NodeAddress.find(config("a"), List.of()))
                                 .status()
                                 .controlAddress() + "\"]\n  labels.zone = south\n  bulk.receive-directory = \""
                         + received() + '"');
         await().until(() -> {
-            AdminClient client = new AdminClient(NodeAddress.find(config("b"), List.of()));
+            AdminClient client = AdminClient.of(NodeAddress.find(config("b"), List.of()));
             return "a".equals(client.status().place().parent())
                     || client.tree().nodes().size() == 2;
         });
@@ -147,11 +148,11 @@ class CommandsOnNodesTest {
                             "applied: banyan.log-level = warn (was info)",
                             "restart required: banyan.tree.fan-out = 7 (currently 4)");
             assertThat(LEVELS).containsExactly("warn");
-            AdminClient other = new AdminClient(NodeAddress.find(config("a"), List.of()));
+            AdminClient other = AdminClient.of(NodeAddress.find(config("a"), List.of()));
             await().until(() -> other.members().stream()
                     .anyMatch(member -> "web".equals(member.labels().get("role"))));
-            assertThat(new AdminClient(NodeAddress.find(config("b"), List.of()))
-                            .limits()
+            assertThat(AdminClient.of(NodeAddress.find(config("b"), List.of()))
+                            .get("/v1/limits", LimitsReport.class)
                             .upBitsPerSecond())
                     .isEqualTo(1_000_000_000_000L);
 
@@ -166,7 +167,7 @@ class CommandsOnNodesTest {
     }
 
     private static void awaitLabels() {
-        AdminClient client = new AdminClient(NodeAddress.find(config("a"), List.of()));
+        AdminClient client = AdminClient.of(NodeAddress.find(config("a"), List.of()));
         await().until(() -> client.members().stream()
                 .anyMatch(member -> "south".equals(member.labels().get("zone"))));
     }
@@ -472,7 +473,7 @@ class CommandsOnNodesTest {
             TestConsole getting = new TestConsole();
             CompletableFuture<Integer> got =
                     CompletableFuture.supplyAsync(() -> getting.run(new GetCommand(), with(arguments, "a")), THREADS);
-            AdminClient client = new AdminClient(NodeAddress.find(config("a"), List.of()));
+            AdminClient client = AdminClient.of(NodeAddress.find(config("a"), List.of()));
             Optional<TransferReport> fetch = await("some of it is there")
                     .until(
                             () -> client.transfers().list().stream()
@@ -508,7 +509,8 @@ class CommandsOnNodesTest {
             assertThat(server.sentBytes()).isEqualTo(content.length);
 
             await().until(() -> {
-                TreeReport tree = new AdminClient(NodeAddress.find(config("a"), List.of())).tree();
+                TreeReport tree =
+                        AdminClient.of(NodeAddress.find(config("a"), List.of())).tree();
                 return tree.nodes().size() + tree.silent().size() == 2;
             });
             TestConsole toMore = new TestConsole();
@@ -560,7 +562,7 @@ class CommandsOnNodesTest {
                 .matcher(sender.err());
         assertThat(told.find()).as(sender.err()).isTrue();
         assertThat(told.group(2)).isEqualTo(config("a").toString());
-        assertThat(new AdminClient(NodeAddress.find(config("a"), List.of()))
+        assertThat(AdminClient.of(NodeAddress.find(config("a"), List.of()))
                         .transfers()
                         .cancel(told.group(1))
                         .fileName())

@@ -1,11 +1,8 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.overlay.base.storage.DurableBackup;
 import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.overlay.group.status.NodeStatus;
-import dev.banyan.server.admin.json.ConsoleCode;
 import dev.banyan.server.admin.json.JournalEntry;
-import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.PurgeReport;
 import dev.banyan.server.admin.json.ReloadReport;
@@ -13,30 +10,42 @@ import dev.banyan.server.admin.json.RevocationLine;
 import dev.banyan.server.admin.json.RevocationReport;
 import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.server.admin.json.TreeReport;
-import dev.banyan.server.admin.json.WhyReport;
 import dev.banyan.server.admin.request.EmptyRequest;
-import dev.banyan.server.admin.request.LoginBodies.ConsoleCodeRequest;
-import dev.banyan.server.admin.request.NodeBodies.LimitsRequest;
 import dev.banyan.server.admin.request.NodeBodies.RevokeRequest;
-import dev.banyan.server.admin.request.TopicBodies.BackupRequest;
-import dev.banyan.server.admin.request.TopicBodies.PurgeRequest;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Json;
+import dev.banyan.server.mirror.pushed.PushedName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the admin API of a running node. This class has the general calls, such as those about the node and its group,
- * and returns separate clients for transfers, topics and other features.
+ * Calls the admin API or the remote port of a running node. This class sends the requests, has general calls,
+ * such as those about the group, and returns separate clients for transfers, topics and other features.
+ *
+ * <p>A {@code target} is an encoded path with an optional query. A {@code body} is a request record; it is declared as
+ * {@code Object} so that bytecode verification does not load every record at start-up. Streams, uploads and probes need
+ * a {@link #local} node.
  *
  * <p>Every method blocks until the node responds, and throws a {@link CommandFailedException} if the node is unreachable or rejects the
  * request. Not thread-safe.
  */
-public final class AdminClient {
-    private final AdminConnection connection;
+public abstract class AdminClient {
+    /** Longer than a working node stays silent. A slow response can take longer, because it sends keep-alives. */
+    static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
+
+    record ErrorBody(String error) {
+        ErrorBody {
+            Objects.requireNonNull(error);
+        }
+    }
+
+    private record EmptyBody() {}
 
     record Events(List<JournalEntry> entries) {
         Events {
@@ -54,17 +63,14 @@ public final class AdminClient {
 
     record Revocations(List<RevocationLine> revocations) {}
 
-    public AdminClient(NodeAddress address) {
-        this(new LocalConnection(address));
-    }
-
-    AdminClient(AdminConnection connection) {
-        this.connection = connection;
+    /** Returns a client for a node on this machine. */
+    public static AdminClient of(NodeAddress address) {
+        return new LocalConnection(address);
     }
 
     /** Whether the node is reached through its remote port, which offers only some calls. */
     public boolean isRemote() {
-        return connection.remote().isPresent();
+        return remote().isPresent();
     }
 
     /**
@@ -73,69 +79,51 @@ public final class AdminClient {
      * @param limit empty or zero for no limit; a command passes zero if it does not wait for its operation to finish
      */
     public void setWaitLimit(Optional<Duration> limit) {
-        connection.setWaitLimit(limit);
+        if (limit.isPresent() && !limit.get().isZero()) {
+            remote().ifPresent(remote -> remote.retries().setTimeLimit(limit.get()));
+        }
     }
 
     /** Returns what remains of the {@link #setWaitLimit} limit; for a local node or without a limit, the argument. */
     public Optional<Duration> remainingWait(Optional<Duration> limit) {
-        return connection.remainingWait(limit);
+        return remote().flatMap(remote -> remote.retries().remaining())
+                .map(left -> left.toMillis() < 1 ? Duration.ofMillis(1) : left)
+                .or(() -> limit);
     }
 
     public TransferClient transfers() {
-        return new TransferClient(connection);
+        return new TransferClient(this);
     }
 
     public DownloadClient downloads() {
-        return new DownloadClient(connection);
+        return new DownloadClient(this);
     }
 
     public TopicClient topics() {
-        return new TopicClient(connection);
+        return new TopicClient(this);
     }
 
     public StateClient state() {
-        return new StateClient(connection);
-    }
-
-    public QueryClient queries() {
-        return new QueryClient(connection);
-    }
-
-    /** Returns the {@code host:port} of the admin API. */
-    public String address() {
-        return connection.address();
-    }
-
-    /** Returns a path in a private directory: the node's state directory or, if remote, the stored login's. */
-    public Path stateFile(String name) {
-        return connection.stateFile(name);
+        return new StateClient(this);
     }
 
     /** Returns whether anything responds at the address, healthy or not. Throws for a remote node. */
     public boolean isReachable() {
         try {
-            connection.local().probe();
+            local().probe();
             return true;
         } catch (IOException e) {
             return false;
         }
     }
 
-    /** Creates a single-use login code for the console. */
-    public ConsoleCode consoleCode(boolean readOnly) {
-        return connection.post(
-                "/v1/console",
-                new ConsoleCodeRequest(readOnly ? Optional.of(true) : Optional.empty()),
-                ConsoleCode.class);
-    }
-
     public NodeStatus status() {
-        return connection.get("/v1/status", NodeStatus.class);
+        return get("/v1/status", NodeStatus.class);
     }
 
     /** Returns the members of the group, sorted by name. */
     public List<MemberLine> members() {
-        return connection.get("/v1/members", Members.class).members();
+        return get("/v1/members", Members.class).members();
     }
 
     /**
@@ -154,85 +142,149 @@ public final class AdminClient {
 
     /** Returns the topics that have publishers or subscribers, as far as the node knows. */
     public List<TopicReport> knownTopics() {
-        return connection.get("/v1/topics", KnownTopics.class).topics();
+        return get("/v1/topics", KnownTopics.class).topics();
     }
 
     public DurableReport durableTopics() {
-        return connection.getDeferred("/v1/durable", DurableReport.class);
-    }
-
-    public PurgeReport purge(String topic, boolean isPattern) {
-        return connection.post("/v1/durable/purges", new PurgeRequest(topic, isPattern), PurgeReport.class);
+        return getDeferred("/v1/durable", DurableReport.class);
     }
 
     public List<PurgeReport> purges() {
-        return connection
-                .getDeferred("/v1/durable/purges", PurgeReport.History.class)
-                .purges();
-    }
-
-    /** Has the node copy its stored messages to a new file on its host. */
-    public DurableBackup backUpStore(Path file) {
-        return connection.postDeferred(
-                "/v1/durable/backup", new BackupRequest(file.toAbsolutePath().toString()), DurableBackup.class);
-    }
-
-    public void deleteDurableName(String name) {
-        connection.post("/v1/durable/" + UrlText.segment(name) + "/delete", new EmptyRequest(), Map.class);
+        return getDeferred("/v1/durable/purges", PurgeReport.History.class).purges();
     }
 
     public TreeReport tree() {
-        return connection.get("/v1/tree", TreeReport.class);
-    }
-
-    /** Returns the reasons why a member chose its parent. */
-    public WhyReport explainParent(String member) {
-        return connection.get("/v1/members/" + UrlText.segment(member) + "/why", WhyReport.class);
+        return get("/v1/tree", TreeReport.class);
     }
 
     /** Returns the last {@code limit} entries of the event log, oldest first. */
     public List<JournalEntry> events(int limit) {
-        return connection.get("/v1/journal?limit=" + limit, Events.class).entries();
-    }
-
-    public LimitsReport limits() {
-        return connection.get("/v1/limits", LimitsReport.class);
-    }
-
-    /** Changes some bandwidth limits, and returns all of them. */
-    public LimitsReport changeLimits(LimitsRequest changes) {
-        return connection.post("/v1/limits", changes, LimitsReport.class);
+        return get("/v1/journal?limit=" + limit, Events.class).entries();
     }
 
     /** Returns the revocations that the node knows, oldest first. */
     public List<RevocationLine> revocations() {
-        return connection.get("/v1/revocations", Revocations.class).revocations();
+        return get("/v1/revocations", Revocations.class).revocations();
     }
 
     /** Submits a signed revocation, and returns how far it has spread. Idempotent. */
     public RevocationReport revoke(String signedRevocation) {
-        return connection.post("/v1/revocations", new RevokeRequest(signedRevocation), RevocationReport.class);
+        return post("/v1/revocations", new RevokeRequest(signedRevocation), RevocationReport.class);
     }
 
     /** Reloads the node's configuration and certificates. */
     public ReloadReport reload() {
-        return connection.post("/v1/reload", new EmptyRequest(), ReloadReport.class);
-    }
-
-    /** Asks the node to leave, and returns once the node has started leaving. */
-    public void leave() {
-        connection.post("/v1/leave", new EmptyRequest());
+        return post("/v1/reload", new EmptyRequest(), ReloadReport.class);
     }
 
     public DeploymentClient deployments() {
-        return new DeploymentClient(connection);
+        return new DeploymentClient(this, Optional.empty());
     }
 
     public ImageClient images() {
-        return new ImageClient(connection);
+        return new ImageClient(this);
     }
 
     public StorageClient storage() {
-        return new StorageClient(connection);
+        return new StorageClient(this);
     }
+
+    /** Returns an image's name without the node's remote address, with which the user may have prefixed it. */
+    public PushedName nameOnNode(PushedName enteredName) {
+        return enteredName;
+    }
+
+    public <T> T get(String target, Class<T> type) {
+        return read(send(target, null), type);
+    }
+
+    public <T> T post(String target, Object body, Class<T> type) {
+        return read(send(target, body), type);
+    }
+
+    public void post(String target, Object body) {
+        post(target, body, EmptyBody.class);
+    }
+
+    /** Opens a response with one JSON value per line. {@code description} names the stream in error messages. */
+    public LineStream openLines(String target, String description) {
+        return local().openLineStream(target, description, Map.of());
+    }
+
+    /** Posts a slow request. The node may send a success status early, so an error can follow in the body. */
+    public <T> T postDeferred(String target, Object body, Class<T> type) {
+        return readDeferred(send(target, body), type);
+    }
+
+    /** As {@link #postDeferred}, for a GET. */
+    public <T> T getDeferred(String target, Class<T> type) {
+        return readDeferred(send(target, null), type);
+    }
+
+    /** As {@link #exchange}, but throws {@link CommandFailedException} if the node is unreachable. */
+    Response send(String target, @Nullable Object body) {
+        try {
+            return exchange(target, body);
+        } catch (IOException e) {
+            throw unreachable(e);
+        }
+    }
+
+    <T> T readDeferred(Response response, Class<T> type) {
+        String json = response.body().stripLeading();
+        if (json.startsWith("{\"error\":")) {
+            throw rejection(response.status(), json);
+        }
+        return read(response, type);
+    }
+
+    <T> T read(Response response, Class<T> type) {
+        if (!response.isSuccess()) {
+            throw rejection(response.status(), response.body());
+        }
+        try {
+            return Json.read(response.body(), type);
+        } catch (IOException e) {
+            throw notANode(response.status(), e);
+        }
+    }
+
+    /** As {@link #get}, for the progress of an operation. A remote request is retried while a restarted node rejoins its group. */
+    <T> T poll(String target, Class<T> type) {
+        return get(target, type);
+    }
+
+    /** Present if the node is reached through its remote port. */
+    Optional<RemoteConnection> remote() {
+        return Optional.empty();
+    }
+
+    /** Returns the {@code host:port} in use. */
+    public abstract String address();
+
+    /** Returns a path in a private directory: the node's state directory or, if remote, the stored login's. */
+    public abstract Path stateFile(String name);
+
+    /** Returns the response whatever its status. Posts {@code body} as JSON, or sends a GET if it is null. */
+    abstract Response exchange(String target, @Nullable Object body) throws IOException;
+
+    /** Sends a GET whose response the node may delay until it has a final result, but by at most {@code wait} (whole seconds). */
+    Response longPoll(String target, Duration wait) throws IOException {
+        return exchange(target, null);
+    }
+
+    /** Returns this connection, for a call that only the admin port offers. */
+    LocalConnection local() {
+        throw new CommandFailedException(
+                "the remote port does not support this command; run it on the machine of a node");
+    }
+
+    /** Returns the failure for an error response. */
+    public abstract CommandFailedException rejection(int status, String body);
+
+    /** Returns the failure for a response that is not from a Banyan node. */
+    abstract CommandFailedException notANode(int status, IOException e);
+
+    /** Returns the failure for a request that got no response. */
+    abstract CommandFailedException unreachable(IOException e);
 }

@@ -19,23 +19,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The admin API calls for deployments. See {@link AdminClient} for threads and errors. */
-public final class DeploymentClient {
-    private final AdminConnection connection;
-
-    /** Empty to let the node choose the environment. */
-    private final Optional<String> environment;
-
+/**
+ * The admin API calls for deployments. See {@link AdminClient} for threads and errors.
+ *
+ * @param environment empty to let the node choose the environment
+ */
+public record DeploymentClient(AdminClient connection, Optional<String> environment) {
     record Listed(List<DeploymentReport> deployments) {}
-
-    DeploymentClient(AdminConnection connection) {
-        this(connection, Optional.empty());
-    }
-
-    private DeploymentClient(AdminConnection connection, Optional<String> environment) {
-        this.connection = connection;
-        this.environment = environment;
-    }
 
     /** Returns a client for one environment, or this client if the name is null. */
     public DeploymentClient inEnvironment(@Nullable String environmentName) {

@@ -6,7 +6,6 @@ import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.DownloadBodies.FetchRequest;
 import dev.banyan.server.admin.request.DownloadBodies.PreloadRequest;
-import dev.banyan.server.cli.CommandFailedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -16,12 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The admin API calls that download content from its origin, such as an HTTP server. See {@link AdminClient} for threads and errors. */
-public final class DownloadClient {
-    private final AdminConnection connection;
-
-    DownloadClient(AdminConnection connection) {
-        this.connection = connection;
-    }
+public record DownloadClient(AdminClient connection) {
 
     /**
      * Downloads content through the node. Returns the response whatever its status; the caller closes the body.
@@ -35,11 +29,6 @@ public final class DownloadClient {
         return connection.local().postStreaming("/v1/fetch", request, Duration.ZERO, headers);
     }
 
-    /** Returns the error to show for a failed response of {@link #fetch}. */
-    public CommandFailedException rejection(int status, String body) {
-        return connection.rejection(status, body);
-    }
-
     /**
      * Starts copying content into the caches of other members.
      *
@@ -50,9 +39,8 @@ public final class DownloadClient {
     public SendReport preload(URI uri, FetchOptions options, List<String> to, int count, Runnable onWait) {
         PreloadRequest request = PreloadRequest.of(uri, options, to, count);
         try {
-            StreamedResponse response = connection
-                    .local()
-                    .postStreaming("/v1/preload", request, AdminConnection.RESPONSE_TIMEOUT, Map.of());
+            StreamedResponse response =
+                    connection.local().postStreaming("/v1/preload", request, AdminClient.RESPONSE_TIMEOUT, Map.of());
             try (InputStream body = response.body()) {
                 int first = body.read();
                 if (first == '\n') { // the node sends newlines while it delays the JSON response

@@ -6,7 +6,6 @@ import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.request.ImageBodies.PushUploadRequest;
 import dev.banyan.server.admin.request.ImageBodies.RemoveImageRequest;
 import dev.banyan.server.admin.upload.UploadDescription;
-import dev.banyan.server.mirror.pushed.PushedName;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -15,8 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** The admin API calls for pushed images. See {@link AdminClient} for threads and errors. */
-public final class ImageClient {
-    private final AdminConnection connection;
+public record ImageClient(AdminClient connection) {
 
     /**
      * A tar archive.
@@ -27,10 +25,6 @@ public final class ImageClient {
     public record Archive(InputStream content, Optional<Path> file) {}
 
     record Listed(List<ImageLine> images) {}
-
-    ImageClient(AdminConnection connection) {
-        this.connection = connection;
-    }
 
     /**
      * Uploads an archive, and returns when the node has recorded its tags.
@@ -64,15 +58,10 @@ public final class ImageClient {
         return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.PUSH, "", archiveLabel)
                 .execute(
                         () -> UploadSource.archive(archiveLabel, archive),
-                        content -> ArchiveRepositories.of(content, request.tags(), this::nameOnNode),
+                        content -> ArchiveRepositories.of(content, request.tags(), connection::nameOnNode),
                         "/v1/images/push",
                         body,
                         PushReport.class);
-    }
-
-    /** Returns an image's name without the node's remote address, with which the user may have prefixed it. */
-    public PushedName nameOnNode(PushedName typed) {
-        return connection.nameOnNode(typed);
     }
 
     public List<ImageLine> list() {

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A connection to the admin API of a node on this machine. Not thread-safe. */
-final class LocalConnection extends AdminConnection {
+final class LocalConnection extends AdminClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final int WEBSOCKET_PART_BYTES = 128 * 1024;
 
@@ -53,12 +53,12 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
-    String address() {
+    public String address() {
         return address.hostAndPort();
     }
 
     @Override
-    Path stateFile(String name) {
+    public Path stateFile(String name) {
         return address.tokenFile().resolveSibling(name);
     }
 
@@ -256,7 +256,7 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
-    CommandFailedException rejection(int status, String body) {
+    public CommandFailedException rejection(int status, String body) {
         try {
             if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
                 return new CommandFailedException("the node at " + address.hostAndPort() + " rejected the token in "

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.client;
 
+import dev.banyan.overlay.group.enrol.JoinToken;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.admin.request.RequestWriter;
 import dev.banyan.server.admin.upload.UploadException;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A connection to a node's remote port. Retries requests, with the same idempotency key, while the node is unreachable or busy. Thread-safe. */
-final class RemoteConnection extends AdminConnection {
+public final class RemoteConnection extends AdminClient {
     private static final String ACCESS_PATH = "/v1/access";
     private static final int SMALL_BODY_BYTES = 16 * 1024;
     private static final String BUSY_CODE = "busy";
@@ -49,12 +49,12 @@ final class RemoteConnection extends AdminConnection {
 
     private final RemoteTransport transport;
     private final RetryPolicy retries;
-    private final List<String> addresses;
+    private final AccessToken token;
     private final String tokenSource;
     private final Console console;
 
-    /** @param tokenSource describes where the token is from, for messages */
-    RemoteConnection(AccessToken token, String tokenSource, Console console) {
+    /** @param tokenSource describes where the token is from, as in "the token in BANYAN_TOKEN" */
+    public RemoteConnection(AccessToken token, String tokenSource, Console console) {
         Consumer<String> notes = console::notice;
         Set<String> shownWarnings = ConcurrentHashMap.newKeySet();
         this.retries = new RetryPolicy(System::nanoTime, Waiting::pause, notes);
@@ -63,9 +63,25 @@ final class RemoteConnection extends AdminConnection {
                 notes.accept(warning);
             }
         });
-        this.addresses = token.addresses();
+        this.token = token;
         this.tokenSource = tokenSource;
         this.console = console;
+    }
+
+    /** Parses a token, or throws a {@link CommandFailedException} that names the token's source but does not contain the token. */
+    public static AccessToken parseToken(String text, String source) {
+        try {
+            return AccessToken.parse(text);
+        } catch (IllegalArgumentException e) {
+            String problem = JoinToken.looksLikeToken(text)
+                    ? "this is a join token, which adds a node to the cluster; create an access token with 'banyan access create' on the node with the remote port"
+                    : e.getMessage();
+            throw CommandFailedException.usage("cannot use " + source + ": " + problem);
+        }
+    }
+
+    public AccessToken token() {
+        return token;
     }
 
     @Override
@@ -74,8 +90,8 @@ final class RemoteConnection extends AdminConnection {
     }
 
     @Override
-    PushedName nameOnNode(PushedName typed) {
-        return typed.withoutRemoteAddress(addresses);
+    public PushedName nameOnNode(PushedName typed) {
+        return typed.withoutRemoteAddress(token.addresses());
     }
 
     RetryPolicy retries() {
@@ -86,18 +102,13 @@ final class RemoteConnection extends AdminConnection {
         return console;
     }
 
-    /** See {@link RemoteTransport#credential}. */
-    String credential() {
-        return transport.credential();
-    }
-
     @Override
-    String address() {
+    public String address() {
         return transport.address();
     }
 
     @Override
-    Path stateFile(String name) {
+    public Path stateFile(String name) {
         StoredLogin login = StoredLogin.locate(console.environment());
         try {
             login.createDirectory();
@@ -173,9 +184,10 @@ final class RemoteConnection extends AdminConnection {
         }
     }
 
-    /** Fails unless the node accepts the token. */
-    void authenticate() {
+    /** Logs in, and returns a password that the node accepts: the access token, or an OIDC login's session token. */
+    public String authenticate() {
         get(ACCESS_PATH, Map.class);
+        return transport.credential();
     }
 
     private static boolean isPermanent(IOException failure) {
@@ -200,7 +212,7 @@ final class RemoteConnection extends AdminConnection {
     }
 
     @Override
-    CommandFailedException rejection(int status, String body) {
+    public CommandFailedException rejection(int status, String body) {
         try {
             String error = Json.read(body, ErrorBody.class).error();
             return new CommandFailedException("the node at " + address()

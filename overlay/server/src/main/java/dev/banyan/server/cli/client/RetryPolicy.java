@@ -69,7 +69,7 @@ final class RetryPolicy {
     synchronized Duration readTimeout() {
         return timeLimit
                 .filter(limit -> limit.compareTo(HttpsEndpoint.READ_TIMEOUT) < 0)
-                .map(limit -> Collections.max(List.of(limit, AdminConnection.RESPONSE_TIMEOUT)))
+                .map(limit -> Collections.max(List.of(limit, AdminClient.RESPONSE_TIMEOUT)))
                 .orElse(HttpsEndpoint.READ_TIMEOUT);
     }
 

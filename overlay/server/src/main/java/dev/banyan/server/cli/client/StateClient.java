@@ -4,11 +4,9 @@ import dev.banyan.server.admin.json.ValueLine;
 import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.admin.request.PutValueRequest;
 import java.util.List;
-import java.util.Map;
 
 /** The admin API calls for replicated state. See {@link AdminClient} for threads and errors. */
-public final class StateClient {
-    private final AdminConnection connection;
+public record StateClient(AdminClient connection) {
 
     record Tables(List<String> tables) {
         Tables {
@@ -20,10 +18,6 @@ public final class StateClient {
         Values {
             values = List.copyOf(values);
         }
-    }
-
-    StateClient(AdminConnection connection) {
-        this.connection = connection;
     }
 
     /** Returns the names of the tables in which at least one member has a value. */
@@ -48,7 +42,7 @@ public final class StateClient {
 
     /** Streams the current values and then each change, as {@link ValueLine}s. */
     public LineStream watch(String table) {
-        return connection.local().openLineStream(path(table) + "/changes", "the change stream", Map.of());
+        return connection.openLines(path(table) + "/changes", "the change stream");
     }
 
     private static String path(String table) {

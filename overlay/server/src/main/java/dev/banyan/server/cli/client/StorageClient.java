@@ -1,34 +1,23 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.overlay.Selector;
-import dev.banyan.overlay.base.storage.PruneReport;
 import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.admin.json.StorageReport;
 import dev.banyan.server.admin.request.RecipientFields;
 import dev.banyan.server.admin.request.StorageBodies.PinRequest;
-import dev.banyan.server.admin.request.StorageBodies.PruneRequest;
 import dev.banyan.server.admin.request.StorageBodies.UnpinRequest;
 import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Optional;
 
 /** The admin API calls for disk space. See {@link AdminClient} for threads and errors. */
-public final class StorageClient {
-    private final AdminConnection connection;
-
-    StorageClient(AdminConnection connection) {
-        this.connection = connection;
-    }
+public record StorageClient(AdminClient connection) {
 
     /** The disk usage of the members that match the selector. Without a selector: of all members if {@code all}, else of this node. */
     public StorageReport usage(boolean all, Optional<Selector> selector) {
         String query = selector.map(where -> "?where=" + UrlText.encoded(where.toString()))
                 .orElse(all ? "?all=true" : "");
         return connection.getDeferred("/v1/storage" + query, StorageReport.class);
-    }
-
-    public PruneReport prune(PruneRequest request) {
-        return connection.postDeferred("/v1/storage/prune", request, PruneReport.class);
     }
 
     /** Pins cached files on members, which protects the files from eviction. Returns empty if the node runs an earlier release, which has no pins. */

@@ -12,12 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The admin API calls for topics. See {@link AdminClient} for threads and errors. */
-public final class TopicClient {
-    private final AdminConnection connection;
-
-    TopicClient(AdminConnection connection) {
-        this.connection = connection;
-    }
+public record TopicClient(AdminClient connection) {
 
     /**
      * Publishes all messages, and returns the node's final report, which has the number of messages.

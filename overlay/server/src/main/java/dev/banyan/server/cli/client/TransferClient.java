@@ -25,20 +25,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** The admin API calls for transfers and releases. See {@link AdminClient} for threads and errors. */
-public final class TransferClient {
+public record TransferClient(AdminClient connection) {
     /** How long the node may delay a progress response. Recipients report once a second, so polling faster would only cost CPU time. */
     public static final Duration LONG_POLL_WAIT = Duration.ofSeconds(1);
-
-    private final AdminConnection connection;
 
     record Transfers(List<TransferReport> transfers) {
         Transfers {
             transfers = List.copyOf(transfers);
         }
-    }
-
-    TransferClient(AdminConnection connection) {
-        this.connection = connection;
     }
 
     /** Returns the node's transfers, oldest first. */

@@ -5,7 +5,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
 /** Encodes user input for the URLs of the admin API. */
-final class UrlText {
+public final class UrlText {
     private UrlText() {}
 
     /** Returns {@code &name=value} to append to a query, or an empty string if the value is empty. */
@@ -14,7 +14,7 @@ final class UrlText {
     }
 
     /** Encodes a path segment. Rejects the names that URL normalisation would remove. */
-    static String segment(String name) {
+    public static String segment(String name) {
         if (name.isEmpty() || name.equals(".") || name.equals("..")) {
             throw new CommandFailedException("'" + name + "' is not a valid name");
         }
@@ -22,7 +22,7 @@ final class UrlText {
     }
 
     /** Percent-encodes text for any part of a URL. */
-    static String encoded(String text) {
+    public static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

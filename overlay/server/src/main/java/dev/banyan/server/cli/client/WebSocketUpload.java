@@ -62,11 +62,7 @@ public final class WebSocketUpload<R> implements WebSocket.Listener {
      * @throws CommandFailedException if the node is unreachable, rejects the upload or disconnects, or the source fails
      */
     static <R> R send(
-            AdminConnection connection,
-            String target,
-            MessageSource messages,
-            ReportParser<R> parser,
-            String errorPrefix) {
+            AdminClient connection, String target, MessageSource messages, ReportParser<R> parser, String errorPrefix) {
         WebSocketUpload<R> upload = new WebSocketUpload<>(parser);
         WebSocket webSocket = connection.local().openWebSocket(target, upload);
 

@@ -74,7 +74,7 @@ final class DeployArguments {
      */
     DeployOptions options(CommandSpec spec, Supplier<DirectoryOptions> directory, Optional<ProjectFile> project) {
         TargetOptions.requireNoSelector(allMembers, spec);
-        try {
+        return UsageException.validating(() -> {
             DeployOptions options = RolloutArguments.apply(
                             rollout, application.applyTo(DeployOptions.defaults(), project))
                     .withShared(shared)
@@ -85,9 +85,7 @@ final class DeployArguments {
             return allMembers
                     ? options.withAllMembers()
                     : TargetOptions.selector(where).map(options::withSelector).orElse(options);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        });
     }
 
     /** Checks the selector. Then shows the plan in a dry run, or else confirms, starts and follows the rollout. */

@@ -131,7 +131,7 @@ final class NodeSource implements ContentSource {
                     originStatus.matches("\\d+"),
                     header(response, "Retry-After").map(seconds -> Duration.ofSeconds(Long.parseLong(seconds))));
         }
-        throw client.downloads().rejection(response.status(), body);
+        throw client.rejection(response.status(), body);
     }
 
     private static Optional<String> header(StreamedResponse response, String name) {

@@ -9,6 +9,7 @@ import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.admin.json.StorageReport;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.StorageBodies.PruneRequest;
+import dev.banyan.server.admin.request.TopicBodies.BackupRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.TargetOptions;
@@ -102,7 +103,8 @@ public final class StoreCommand extends AdminCommand {
     void backup(
             @Parameters(paramLabel = "FILE", description = "The file to create.") Path file,
             @Option(names = "--json", description = "Print the result as one JSON object.") boolean json) {
-        DurableBackup backup = node.client().backUpStore(file);
+        BackupRequest request = new BackupRequest(file.toAbsolutePath().toString());
+        DurableBackup backup = node.client().postDeferred("/v1/durable/backup", request, DurableBackup.class);
         console.printResult(
                 json,
                 backup,
@@ -136,7 +138,7 @@ public final class StoreCommand extends AdminCommand {
         } catch (BadRequestException e) {
             throw CommandFailedException.usage(String.valueOf(e.getMessage()));
         }
-        PruneReport report = node.client().storage().prune(request);
+        PruneReport report = node.client().postDeferred("/v1/storage/prune", request, PruneReport.class);
         console.printResult(json, report, () -> StorageText.of(report, console.resultColumns()));
         if (!report.failures().isEmpty()) {
             throw new CommandFailedException(report.failures().getFirst()

@@ -5,7 +5,7 @@ import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.UsageException;
-import dev.banyan.server.cli.client.ImageClient;
+import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.mirror.pushed.PushedName;
 import java.util.List;
@@ -42,10 +42,10 @@ public final class ImageCommand extends BaseCommand {
             @Option(names = "--json", description = "Print a JSON array.") boolean json,
             @Mixin NodeOptions node) {
         Optional<PushedName> typedName = Optional.ofNullable(repository).map(ImageCommand::parseName);
-        ImageClient client = node.localOrRemoteClient(console).images();
+        AdminClient client = node.localOrRemoteClient(console);
         String repositoryFilter =
                 typedName.map(name -> client.nameOnNode(name).repository()).orElse("");
-        List<ImageLine> images = client.list().stream()
+        List<ImageLine> images = client.images().list().stream()
                 .filter(image ->
                         repositoryFilter.isEmpty() || image.repository().equals(repositoryFilter))
                 .toList();
@@ -70,15 +70,15 @@ public final class ImageCommand extends BaseCommand {
             @Option(names = "--json", description = "Print a JSON object.") boolean json,
             @Mixin NodeOptions node) {
         PushedName typedName = parseName(image);
-        ImageClient client = node.localOrRemoteClient(console).images();
+        AdminClient client = node.localOrRemoteClient(console);
         PushedName nameOnNode = client.nameOnNode(typedName);
-        ImageLine found = client.list().stream()
+        ImageLine found = client.images().list().stream()
                 .filter(one -> one.repository().equals(nameOnNode.repository())
                         && List.of(one.tag(), one.digest()).contains(nameOnNode.reference()))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailedException(
                         nameOnNode + " has not been pushed; 'banyan image list' shows the images"));
-        PushReport report = client.status(found.push(), found.digest().equals(nameOnNode.reference()));
+        PushReport report = client.images().status(found.push(), found.digest().equals(nameOnNode.reference()));
         report.notes().forEach(console::notice);
         if (json) {
             console.printJson(report);
@@ -112,9 +112,10 @@ public final class ImageCommand extends BaseCommand {
             @Option(names = "--json", description = "Print the removed images as a JSON array.") boolean json,
             @Mixin NodeOptions node) {
         PushedName typedName = parseName(image);
-        ImageClient client = node.localOrRemoteClient(console).images();
+        AdminClient client = node.localOrRemoteClient(console);
         PushedName nameOnNode = client.nameOnNode(typedName);
-        List<ImageLine> removed = client.remove(nameOnNode.equals(typedName) ? image : nameOnNode.toString(), allTags);
+        List<ImageLine> removed =
+                client.images().remove(nameOnNode.equals(typedName) ? image : nameOnNode.toString(), allTags);
         if (json) {
             console.printJson(removed);
         } else {

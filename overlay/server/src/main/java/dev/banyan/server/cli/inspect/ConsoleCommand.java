@@ -2,11 +2,13 @@ package dev.banyan.server.cli.inspect;
 
 import dev.banyan.overlay.base.platform.OperatingSystem;
 import dev.banyan.server.admin.json.ConsoleCode;
+import dev.banyan.server.admin.request.LoginBodies.ConsoleCodeRequest;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -32,7 +34,10 @@ public final class ConsoleCommand extends AdminCommand implements Runnable {
     public void run() {
         AdminClient client = node.localOrRemoteClient(console);
         console.makeOutPrivate();
-        ConsoleCode code = client.consoleCode(readOnly);
+        ConsoleCode code = client.post(
+                "/v1/console",
+                new ConsoleCodeRequest(readOnly ? Optional.of(true) : Optional.empty()),
+                ConsoleCode.class);
         String url = (client.isRemote() ? "https://" : "http://") + client.address() + code.path();
         console.print(url);
         List<String> browserCommand = noBrowser || !console.outIsTerminal()

@@ -1,6 +1,8 @@
 package dev.banyan.server.cli.inspect;
 
 import dev.banyan.overlay.group.status.DurableReport;
+import dev.banyan.server.admin.request.EmptyRequest;
+import dev.banyan.server.cli.client.UrlText;
 import dev.banyan.server.cli.options.AdminCommand;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,7 @@ public final class SubscriberCommand extends AdminCommand {
     void remove(
             @Parameters(paramLabel = "NAME", description = "The durable name.") String name,
             @Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
-        node.client().deleteDurableName(name);
+        node.client().post("/v1/durable/" + UrlText.segment(name) + "/delete", new EmptyRequest(), Map.class);
         console.printResult(json, Map.of("deleted", name), () -> List.of("deleted the durable name " + name));
     }
 }

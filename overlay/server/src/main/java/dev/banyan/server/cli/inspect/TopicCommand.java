@@ -3,6 +3,7 @@ package dev.banyan.server.cli.inspect;
 import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.server.admin.json.PurgeReport;
 import dev.banyan.server.admin.json.TopicReport;
+import dev.banyan.server.admin.request.TopicBodies.PurgeRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.AdminCommand;
@@ -91,7 +92,8 @@ public final class TopicCommand extends AdminCommand {
                     String topic,
             @Option(names = "--pattern", description = "Purge all topics that match TOPIC.") boolean pattern,
             @Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
-        PurgeReport report = node.client().purge(topic, pattern);
+        PurgeReport report =
+                node.client().post("/v1/durable/purges", new PurgeRequest(topic, pattern), PurgeReport.class);
         if (json) {
             console.printJson(report);
         } else if (report.matched() && !report.purged().isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.banyan.server.cli.inspect;
 
 import dev.banyan.server.admin.json.WhyReport;
+import dev.banyan.server.cli.client.UrlText;
 import dev.banyan.server.cli.options.AdminCommand;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -29,7 +30,7 @@ public final class WhyCommand extends AdminCommand implements Runnable {
 
     @Override
     public void run() {
-        WhyReport report = node.client().explainParent(member);
+        WhyReport report = node.client().get("/v1/members/" + UrlText.segment(member) + "/why", WhyReport.class);
         ZoneId zone = ZoneId.systemDefault();
         console.printResult(
                 json,

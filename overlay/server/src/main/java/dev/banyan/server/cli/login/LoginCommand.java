@@ -4,7 +4,7 @@ import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.BaseCommand;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Stdin;
-import dev.banyan.server.cli.client.RemoteNode;
+import dev.banyan.server.cli.client.RemoteConnection;
 import dev.banyan.server.cli.client.StoredLogin;
 import dev.banyan.server.cli.options.NodeChoice;
 import dev.banyan.server.cli.options.NodeOptions;
@@ -62,11 +62,12 @@ public final class LoginCommand extends BaseCommand implements Runnable {
             console.print(password);
             return;
         }
-        RemoteNode node = new RemoteNode(RemoteNode.parseToken(readToken(), "the token"), "the token", console);
+        RemoteConnection node =
+                new RemoteConnection(RemoteConnection.parseToken(readToken(), "the token"), "the token", console);
         node.authenticate();
         StoredLogin login = StoredLogin.locate(console.environment());
         login.write(node.token());
-        console.print("logged in to " + node.client().address() + " with the grant "
+        console.print("logged in to " + node.address() + " with the grant "
                 + node.token().grant() + "; the token is in " + login.file());
         if (console.environment().containsKey(AccessToken.VARIABLE)) {
             console.notice(AccessToken.VARIABLE + " is set and takes precedence; unset it to use this login");

@@ -2,11 +2,13 @@ package dev.banyan.server.cli.messaging;
 
 import dev.banyan.overlay.base.platform.Programs;
 import dev.banyan.server.admin.json.QuestionLine;
+import dev.banyan.server.admin.request.QueryBodies.AnswerRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Json;
+import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.LineStream;
-import dev.banyan.server.cli.client.QueryClient;
+import dev.banyan.server.cli.client.UrlText;
 import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -73,8 +76,9 @@ public final class AnswerCommand extends AdminCommand implements Runnable {
     @Override
     public void run() {
         requireProgram();
-        QueryClient client = node.client().queries();
-        LineStream queries = client.listen(topic, permittedAskers);
+        AdminClient client = node.client();
+        String from = permittedAskers.isEmpty() ? "" : "?from=" + UrlText.encoded(String.join(",", permittedAskers));
+        LineStream queries = client.openLines("/v1/questions/" + UrlText.segment(topic) + from, "the query stream");
         console.notice("responding to queries on " + topic);
         queries.forEach(line -> {
             respond(client, Json.read(line, QuestionLine.class));
@@ -91,13 +95,15 @@ public final class AnswerCommand extends AdminCommand implements Runnable {
         }
     }
 
-    private void respond(QueryClient client, QuestionLine query) {
+    private void respond(AdminClient client, QuestionLine query) {
         try {
-            client.respond(query.id(), runProgram(query.question()));
+            Optional<String> response = Optional.of(runProgram(query.question()));
+            client.post("/v1/answers", new AnswerRequest(query.id(), response, Optional.empty()));
         } catch (CommandFailedException failure) {
             console.notice("cannot respond: " + failure.getMessage());
             try {
-                client.fail(query.id(), String.valueOf(failure.getMessage()));
+                Optional<String> cause = Optional.of(String.valueOf(failure.getMessage()));
+                client.post("/v1/answers", new AnswerRequest(query.id(), Optional.empty(), cause));
             } catch (CommandFailedException e) {
                 console.notice("cannot report the failure to the querying member: " + e.getMessage());
             }

@@ -1,9 +1,12 @@
 package dev.banyan.server.cli.messaging;
 
 import dev.banyan.server.admin.json.AnswersReport;
+import dev.banyan.server.admin.request.QueryBodies.QueryRequest;
+import dev.banyan.server.admin.request.RecipientFields;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.UrlText;
 import dev.banyan.server.cli.options.AdminCommand;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.text.Format;
@@ -16,6 +19,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +81,16 @@ public final class AskCommand extends AdminCommand implements Runnable {
     public void run() {
         AdminClient client = node.client();
         List<String> selection = targets.criteria(console, client, true);
-        AnswersReport report = client.queries().ask(topic, text, timeout, selection);
+        if (timeout.toMillis() > Integer.MAX_VALUE) {
+            throw new CommandFailedException(
+                    "the timeout of " + Durations.format(timeout) + " is too long; reduce --timeout");
+        }
+        QueryRequest request =
+                new QueryRequest(text, Optional.of(Math.toIntExact(timeout.toMillis())), RecipientFields.of(selection));
+        AnswersReport report = client.post("/v1/questions/" + UrlText.segment(topic), request, AnswersReport.class);
+        if (report.error() != null) {
+            throw new CommandFailedException("the query failed: " + report.error());
+        }
         Listing listing = new Listing(console.outIsTerminal() && !listsEachMember);
         List<String> withoutResponder = report.without().stream()
                 .filter(member -> !report.failures().containsKey(member))

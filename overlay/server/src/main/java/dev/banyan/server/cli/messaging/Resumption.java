@@ -1,8 +1,8 @@
 package dev.banyan.server.cli.messaging;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.server.admin.json.TopicLine;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ final class Resumption {
     private static final String ID_PREFIX = "id: ";
 
     /** By publisher, the number of its last processed message; in least-recently-used order. */
-    private final Map<String, Long> lastNumbers = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Long> lastNumbers = BoundedMap.leastRecentlyUsed(PUBLISHERS_MAX);
 
     private @Nullable String lastId;
     private @Nullable String partialEventId;
@@ -63,9 +63,6 @@ final class Resumption {
     void markProcessed(TopicLine event) {
         if (TopicLine.MESSAGE.equals(event.type()) && event.publisher() != null && event.number() != null) {
             lastNumbers.merge(event.publisher(), event.number(), Math::max);
-        }
-        if (lastNumbers.size() > PUBLISHERS_MAX) {
-            lastNumbers.remove(lastNumbers.keySet().iterator().next());
         }
     }
 }

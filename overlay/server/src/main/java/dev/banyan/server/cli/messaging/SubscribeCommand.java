@@ -232,11 +232,7 @@ public final class SubscribeCommand extends AdminCommand implements Runnable {
         if (maxDeliveries == null || deadLetter == null || durable == null) {
             throw new UsageException("a delivery limit requires all of --durable, --max-deliveries and --dead-letter");
         }
-        try {
-            var _ = new DeliveryLimit(maxDeliveries, deadLetter);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        var _ = UsageException.validating(() -> new DeliveryLimit(maxDeliveries, deadLetter));
     }
 
     /**

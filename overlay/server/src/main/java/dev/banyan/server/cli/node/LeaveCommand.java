@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.node;
 
+import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Waiting;
@@ -35,7 +36,7 @@ public final class LeaveCommand extends AdminCommand implements Runnable {
     public void run() {
         AdminClient client = node.client();
         long startNanos = System.nanoTime();
-        client.leave();
+        client.post("/v1/leave", new EmptyRequest()); // returns once the node has started leaving
         while (client.isReachable()) {
             if (System.nanoTime() - startNanos >= timeout.toNanos()) {
                 throw new CommandFailedException("the node at " + client.address() + " is still running after "

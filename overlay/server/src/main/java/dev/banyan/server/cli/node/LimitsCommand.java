@@ -63,7 +63,9 @@ public final class LimitsCommand extends AdminCommand implements Runnable {
     public void run() {
         LimitsRequest changes = new LimitsRequest(text(up), text(down), text(source), text(crossSite));
         AdminClient client = node.client();
-        LimitsReport limits = changes.isEmpty() ? client.limits() : client.changeLimits(changes);
+        LimitsReport limits = changes.isEmpty()
+                ? client.get("/v1/limits", LimitsReport.class)
+                : client.post("/v1/limits", changes, LimitsReport.class);
         console.printResult(json, limits, () -> Wrapping.lines(LimitsText.of(limits), console.resultColumns(), 2));
     }
 

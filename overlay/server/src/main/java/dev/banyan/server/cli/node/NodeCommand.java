@@ -19,6 +19,7 @@ import dev.banyan.server.cli.kubernetes.PodCommand;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.RoleConverter;
 import dev.banyan.server.daemon.NodeProcess;
+import dev.banyan.server.daemon.RunningNode;
 import dev.banyan.server.service.Systemd;
 import dev.banyan.server.service.Watchdog;
 import dev.banyan.tree.config.UnavailableSettingException;
@@ -102,7 +103,7 @@ public final class NodeCommand extends BaseCommand implements Runnable, CustomLo
 
     NodeCommand() {
         this(
-                new StandaloneRunner(),
+                new NodeRunner(),
                 new JvmSignals(),
                 CompletableFuture.delayedExecutor(START_GRACE.toSeconds(), TimeUnit.SECONDS));
     }
@@ -196,7 +197,7 @@ public final class NodeCommand extends BaseCommand implements Runnable, CustomLo
         // so it must leave gracefully even then.
         starting = true;
         signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, this::onSignal));
-        NodeRunner.Running node = startNode(settings, process);
+        RunningNode node = startNode(settings, process);
         starting = false;
         watchdog.watch(node::eventLoops);
         console.print(node.summary());
@@ -212,7 +213,7 @@ public final class NodeCommand extends BaseCommand implements Runnable, CustomLo
         });
     }
 
-    private NodeRunner.Running startNode(OverlaySettings settings, NodeProcess process) {
+    private RunningNode startNode(OverlaySettings settings, NodeProcess process) {
         try {
             return runner.start(settings, process);
         } catch (OverlayException | UnavailableSettingException e) {
@@ -221,13 +222,13 @@ public final class NodeCommand extends BaseCommand implements Runnable, CustomLo
         }
     }
 
-    private void awaitEnd(NodeRunner.Running node) {
+    private void awaitEnd(RunningNode node) {
         CompletableFuture<Done> ended = node.ended().toCompletableFuture();
         var _ = receivedSignal.thenRun(() -> closeOnSignal(node, ended)); // a failure is reported through ended
         try {
             readiness.awaitReady(node, ended);
         } catch (CommandFailedException e) {
-            node.close();
+            node.stop();
             throw e;
         }
         try {
@@ -238,15 +239,15 @@ public final class NodeCommand extends BaseCommand implements Runnable, CustomLo
                     "the node has stopped: " + (why instanceof OverlayException ? why.getMessage() : why), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            node.close();
+            node.stop();
             throw new CommandFailedException("interrupted", e);
         }
     }
 
     /** Usually runs on the signal's thread, so it passes a failure to the main thread through {@code ended}. */
-    private static void closeOnSignal(NodeRunner.Running node, CompletableFuture<Done> ended) {
+    private static void closeOnSignal(RunningNode node, CompletableFuture<Done> ended) {
         try {
-            node.close();
+            node.stop();
         } catch (RuntimeException e) {
             ended.completeExceptionally(e);
         }

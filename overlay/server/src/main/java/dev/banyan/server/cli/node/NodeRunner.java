@@ -1,30 +1,36 @@
 package dev.banyan.server.cli.node;
 
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.NodeProcess;
+import dev.banyan.server.daemon.RunningNode;
+import dev.banyan.server.daemon.ServerSettings;
+import dev.banyan.server.daemon.StandaloneNode;
+import dev.banyan.server.service.ServiceFiles;
+import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import org.apache.pekko.Done;
 
-/** Loads the settings of a node and starts it, for {@link NodeCommand}. */
-interface NodeRunner {
+/** Loads the settings of a node and starts it, for {@link NodeCommand}. Tests override the methods. */
+class NodeRunner {
     /**
      * Reads a configuration.
      *
      * @param overrides settings in the form {@code KEY=VALUE}
      * @throws com.typesafe.config.ConfigException if the file cannot be read
      */
-    OverlaySettings load(Path config, List<String> overrides);
+    OverlaySettings load(Path config, List<String> overrides) {
+        return NodeConfig.load(config, overrides);
+    }
 
     /**
      * Validates all settings without starting anything.
      *
      * @throws com.typesafe.config.ConfigException if a setting is missing or invalid
      */
-    void check(OverlaySettings settings);
+    void check(OverlaySettings settings) {
+        ServerSettings.validate(settings);
+    }
 
     /**
      * Starts a node.
@@ -33,23 +39,8 @@ interface NodeRunner {
      * @throws com.typesafe.config.ConfigException if a setting is missing or invalid
      * @throws dev.banyan.overlay.OverlayException if the node cannot start
      */
-    Running start(OverlaySettings settings, NodeProcess process);
-
-    /** A running node. Thread-safe. */
-    interface Running {
-        /** Returns the node's name and addresses, in one line. */
-        String summary();
-
-        /** Returns why the node fails its health check; empty if it passes. Blocks. */
-        Optional<String> healthProblem();
-
-        /** Returns the event loops that must stay responsive for the node to work. Does not block. */
-        List<Executor> eventLoops();
-
-        /** Completes when the node has stopped, for any reason. */
-        CompletionStage<Done> ended();
-
-        /** Leaves gracefully and stops. Blocks; a second call does nothing. */
-        void close();
+    RunningNode start(OverlaySettings settings, NodeProcess process) {
+        Section.at(settings.config(), "banyan").optionalPath("state-directory").ifPresent(ServiceFiles::refuseRoot);
+        return StandaloneNode.start(settings, process);
     }
 }

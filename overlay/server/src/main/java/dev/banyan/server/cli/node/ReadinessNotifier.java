@@ -3,6 +3,7 @@ package dev.banyan.server.cli.node;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Waiting;
+import dev.banyan.server.daemon.RunningNode;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +56,7 @@ final class ReadinessNotifier {
     }
 
     /** Blocks until the node is ready or has ended. Throws a {@link CommandFailedException} on timeout. */
-    void awaitReady(NodeRunner.Running node, CompletableFuture<?> ended) {
+    void awaitReady(RunningNode node, CompletableFuture<?> ended) {
         if (!hasNotifySocket()) {
             return;
         }

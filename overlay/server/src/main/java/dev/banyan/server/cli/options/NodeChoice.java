@@ -5,7 +5,8 @@ import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.client.RemoteNode;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.RemoteConnection;
 import dev.banyan.server.cli.client.StoredLogin;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ public record NodeChoice(Path config, Map<String, String> environment) {
     }
 
     /** Returns the remote node; empty for the local one. */
-    Optional<RemoteNode> chooseRemote(Console console) {
+    Optional<AdminClient> chooseRemote(Console console) {
         String tokenText = environment.get(AccessToken.VARIABLE);
         if (tokenText == null && !StoredLogin.existsIn(environment)) {
             return Optional.empty();
@@ -60,10 +61,10 @@ public record NodeChoice(Path config, Map<String, String> environment) {
     }
 
     /** Returns the node that {@code BANYAN_TOKEN} or else the stored login names, whether or not there is a local node. */
-    public RemoteNode nodeOfToken(Console console) {
+    public RemoteConnection nodeOfToken(Console console) {
         String tokenText = environment.get(AccessToken.VARIABLE);
         if (tokenText == null && StoredLogin.existsIn(environment)) {
-            return new RemoteNode(
+            return new RemoteConnection(
                     StoredLogin.locate(environment).read(), "the token that 'banyan login' has stored", console);
         }
         if (tokenText == null) {
@@ -74,7 +75,7 @@ public record NodeChoice(Path config, Map<String, String> environment) {
             throw CommandFailedException.usage(
                     AccessToken.VARIABLE + " is empty; check that the secret is available to this job, or unset it");
         }
-        return new RemoteNode(RemoteNode.parseToken(tokenText, TOKEN_SOURCE), TOKEN_SOURCE, console);
+        return new RemoteConnection(RemoteConnection.parseToken(tokenText, TOKEN_SOURCE), TOKEN_SOURCE, console);
     }
 
     /** Throws a usage error if the user has an access token but no local node, which {@code command} needs. */

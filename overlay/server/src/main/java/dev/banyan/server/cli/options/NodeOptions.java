@@ -12,7 +12,6 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.NodeAddress;
-import dev.banyan.server.cli.client.RemoteNode;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.setup.RegistryCertificates;
@@ -189,10 +188,10 @@ public final class NodeOptions {
         if (cachedClient == null) {
             boolean selectsLocalNode = selectsLocalNode();
             bypassesToken = selectsLocalNode && console.environment().containsKey(AccessToken.VARIABLE);
-            Optional<RemoteNode> remote = selectsLocalNode
+            Optional<AdminClient> remote = selectsLocalNode
                     ? Optional.empty()
                     : new NodeChoice(config, console.environment()).chooseRemote(console);
-            cachedClient = remote.isPresent() ? remote.get().client() : localClient();
+            cachedClient = remote.isPresent() ? remote.get() : localClient();
         }
         return cachedClient;
     }
@@ -230,7 +229,7 @@ public final class NodeOptions {
             throw new ConfigException.Generic(config + ": no such file; run this command in " + home
                     + ", or name another node's configuration file with --node");
         }
-        return new AdminClient(NodeAddress.find(config, overrides));
+        return AdminClient.of(NodeAddress.find(config, overrides));
     }
 
     /** Returns a client for the local node, if that node is running. */

@@ -336,17 +336,16 @@ class RemoteCommandsTest {
 
     @Test
     void aStreamIsSentAndOnlyItsGrantSeesTheTransfer() throws IOException {
-        RemoteNode node = new RemoteNode(
+        RemoteConnection node = new RemoteConnection(
                 AccessToken.parse(token), "the token", console(Map.of()).console());
-        String id = node.client()
-                .transfers()
+        String id = node.transfers()
                 .send(
                         new ByteArrayInputStream(new byte[] {'a'}),
                         "shop.sql",
                         SendOptions.defaults().withStreamMode(0600))
                 .id();
 
-        await().atMost(SOON).until(() -> node.client().transfers().progress(id).done());
+        await().atMost(SOON).until(() -> node.transfers().progress(id).done());
         assertThat(onWeb("shop.sql")).hasContent("a");
         assertThat(Files.getPosixFilePermissions(onWeb("shop.sql")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));

@@ -87,7 +87,7 @@ class ImagePullTest extends ImagePullFixture {
             await().until(() -> forwarder.passedBytes() > 1_000_000);
             List<Process> pulls = startPulls(slow, mirrors);
             for (int i = 0; i < NODES; i++) {
-                AdminClient node = new AdminClient(NodeAddress.find(config(i), List.of()));
+                AdminClient node = AdminClient.of(NodeAddress.find(config(i), List.of()));
                 await("n" + i + " takes the layer from the one that fetches it")
                         .until(() -> node.transfers().list().stream()
                                 .anyMatch(transfer -> transfer.source().equals("n" + NODES)));

@@ -97,7 +97,7 @@ class PinTest {
     }
 
     private static AdminClient client() {
-        return new AdminClient(NodeAddress.find(config("a"), List.of()));
+        return AdminClient.of(NodeAddress.find(config("a"), List.of()));
     }
 
     private static TestConsole run(int exitCode, String... words) {

@@ -42,7 +42,7 @@ class StateCommandTest {
     @BeforeAll
     static void startNodes() throws IOException {
         first = start("a", "");
-        String seed = new AdminClient(NodeAddress.find(config("a"), List.of()))
+        String seed = AdminClient.of(NodeAddress.find(config("a"), List.of()))
                 .status()
                 .controlAddress();
         second = start(

@@ -15,6 +15,7 @@ import dev.banyan.server.cli.LogLevel;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.daemon.NodeProcess;
+import dev.banyan.server.daemon.RunningNode;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;
@@ -223,7 +224,7 @@ class NodeCommandTest {
     }
 
     /** Its node closes when it may. */
-    private static final class FakeRunner implements NodeRunner, NodeRunner.Running {
+    private static final class FakeRunner extends NodeRunner implements RunningNode {
         private final List<String> calls = new CopyOnWriteArrayList<>();
         private final CompletableFuture<Done> ended = new CompletableFuture<>();
         private final CountDownLatch mayClose = new CountDownLatch(1);
@@ -245,7 +246,7 @@ class NodeCommandTest {
         }
 
         @Override
-        public Running start(OverlaySettings settings, NodeProcess process) {
+        public RunningNode start(OverlaySettings settings, NodeProcess process) {
             calls.add("start");
             whileStarting.run();
             fail(startFault);
@@ -273,7 +274,7 @@ class NodeCommandTest {
         }
 
         @Override
-        public void close() {
+        public void stop() {
             calls.add("close");
             try {
                 mayClose.await();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.daemon.RunningNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -35,7 +36,7 @@ class ReadinessNotifierTest {
         Queue<String> left = new ArrayDeque<>(List.of(obstacles));
         report(timeout)
                 .awaitReady(
-                        new NodeRunner.Running() {
+                        new RunningNode() {
                             @Override
                             public String summary() {
                                 return "node a";
@@ -58,7 +59,7 @@ class ReadinessNotifierTest {
                             }
 
                             @Override
-                            public void close() {}
+                            public void stop() {}
                         },
                         ended);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.access.ServerPin;
 import dev.banyan.server.cli.RecordedConsole;
+import dev.banyan.server.cli.client.RemoteConnection;
 import dev.banyan.server.cli.client.StoredLogin;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ class NodeChoiceTest {
 
     private String chosen() {
         return choice.chooseRemote(console.console())
-                .map(node -> node.token().grant())
+                .map(node -> ((RemoteConnection) node).token().grant())
                 .orElse("local");
     }
 
