@@ -50,7 +50,7 @@ final class SubmittedTransfers {
 
     private final OverlayNode node;
     private final GroupMember group;
-    /** By transfer ID, oldest first. Finished transfers are evicted when the size exceeds {@link #retainedMax}. */
+    /** By transfer ID, oldest first. Finished transfers are evicted beyond the number that the coordinator retains. */
     private final Map<String, Submission> submissions = new LinkedHashMap<>();
 
     /** The send rate of the last sufficiently large transfer, for the estimates of dry runs; 0 if there was none. */

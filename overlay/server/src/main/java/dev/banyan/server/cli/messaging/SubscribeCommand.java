@@ -232,7 +232,11 @@ public final class SubscribeCommand extends AdminCommand implements Runnable {
         if (maxDeliveries == null || deadLetter == null || durable == null) {
             throw new UsageException("a delivery limit requires all of --durable, --max-deliveries and --dead-letter");
         }
-        var _ = UsageException.validating(() -> new DeliveryLimit(maxDeliveries, deadLetter));
+        try {
+            var _ = new DeliveryLimit(maxDeliveries, deadLetter);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
     }
 
     /**
