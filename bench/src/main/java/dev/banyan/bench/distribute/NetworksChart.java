@@ -27,7 +27,8 @@ public final class NetworksChart {
 
     private static Group group(Network network) {
         Caption caption = caption(network);
-        String file = formatMillions(network.fileBytes()) + " MB to " + (network.hosts().size() - 1) + " recipients";
+        String file = formatMillions(network.fileBytes()) + " MB to "
+                + (network.hosts().size() - 1) + " recipients";
         List<Bar> bars = network.results().entrySet().stream()
                 .map(entry -> bar(Tool.of(entry.getKey()), entry.getValue()))
                 .toList();

@@ -27,8 +27,10 @@ public interface SourceContent extends ChunkFile, Closeable {
         return 0;
     }
 
-    /** The mode and modification time of the content when it was opened. */
-    FileMetadata metadata();
+    /** The mode and modification time of the content when it was opened; by default, unknown. */
+    default FileMetadata metadata() {
+        return FileMetadata.UNKNOWN;
+    }
 
     /** Reads the whole content into an array, and fails if it changes meanwhile. Use only for small content. */
     default byte[] readAll() throws StoreException {
@@ -100,7 +102,7 @@ public interface SourceContent extends ChunkFile, Closeable {
      *
      * @throws StoreException if the content has been modified, renamed or removed since it was opened
      */
-    void keepAsReceived(FileMetadata metadata) throws StoreException;
+    default void keepAsReceived(FileMetadata metadata) throws StoreException {}
 
     @Override
     void close() throws StoreException;

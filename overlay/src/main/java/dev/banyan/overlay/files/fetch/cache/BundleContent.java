@@ -4,7 +4,6 @@ import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
 import dev.banyan.overlay.engine.bulk.disk.PositionalIo;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
-import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -88,14 +87,6 @@ public final class BundleContent implements SourceContent {
     public long sizeBytes() {
         return bundle.bytes();
     }
-
-    @Override
-    public FileMetadata metadata() {
-        return FileMetadata.UNKNOWN;
-    }
-
-    @Override
-    public void keepAsReceived(FileMetadata metadata) {}
 
     @Override
     public void close() {}

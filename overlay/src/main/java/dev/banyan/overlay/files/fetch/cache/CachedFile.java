@@ -3,7 +3,6 @@ package dev.banyan.overlay.files.fetch.cache;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
-import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -59,15 +58,6 @@ public record CachedFile(Path path, VerifiedFile verifiedFile, Consumer<StoreExc
     public long sizeBytes() {
         return verifiedFile.sizeBytes();
     }
-
-    @Override
-    public FileMetadata metadata() {
-        return FileMetadata.UNKNOWN;
-    }
-
-    /** Cache entries have no mode or time to update. */
-    @Override
-    public void keepAsReceived(FileMetadata metadata) {}
 
     @Override
     public void close() {

@@ -149,11 +149,6 @@ public final class DirectoryContent implements SourceContent {
         return AllocatedSizes.holeBytes(lengths);
     }
 
-    @Override
-    public FileMetadata metadata() {
-        return FileMetadata.UNKNOWN; // The manifest has the metadata.
-    }
-
     public long manifestBytes() {
         return manifestBytes;
     }
