@@ -68,13 +68,10 @@ public final class DeployCommand extends AdminCommand implements Runnable {
     @Override
     public void run() {
         Optional<ProjectFile> project = projectLocator.find(name);
-        if (project.isEmpty()) {
-            projectLocator
-                    .find(null)
-                    .ifPresent(other -> console.notice(
-                            "ignoring " + other.file() + ", which describes " + other.name() + ", not " + name));
-        }
         Path path = contentPath(project.flatMap(ProjectFile::path));
+        if (project.isEmpty()) {
+            projectLocator.find(null).ifPresent(other -> ignore(other, path));
+        }
         String deploymentName =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
         // Without --name, the project file supplies the name. Refuse if FILE might not be that project's content.
@@ -106,6 +103,16 @@ public final class DeployCommand extends AdminCommand implements Runnable {
                 client,
                 deploymentName,
                 client.prepareDeployment(path, deploymentName, options));
+    }
+
+    /** Refuses to ignore the hooks of the very content that is deployed, because the rollout would have no health check. */
+    private void ignore(ProjectFile other, Path content) {
+        String mismatch = other.file() + ", which describes " + other.name() + ", not " + name;
+        if (other.hasHooksFor(content) && !spec.commandLine().getParseResult().hasMatchedOption("--no-hooks")) {
+            throw new UsageException("the hooks of " + content + " are in " + mismatch
+                    + "; pass that file as --project to use them, or pass --no-hooks");
+        }
+        console.notice("ignoring " + mismatch);
     }
 
     private Path contentPath(Optional<Path> projectPath) {

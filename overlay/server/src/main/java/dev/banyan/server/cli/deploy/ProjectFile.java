@@ -170,6 +170,11 @@ record ProjectFile(Path file, Config config) {
         return Optional.of(hooks);
     }
 
+    /** Whether this file has hooks, and its {@code path} is the given absolute, normalized path. */
+    boolean hasHooksFor(Path content) {
+        return path().equals(Optional.of(content)) && !hooks().orElse(Map.of()).isEmpty();
+    }
+
     /** The images; empty if the file does not mention them. */
     Optional<List<String>> images() {
         if (!config.hasPath(IMAGES)) {

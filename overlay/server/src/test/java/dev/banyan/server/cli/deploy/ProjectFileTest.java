@@ -3,10 +3,13 @@ package dev.banyan.server.cli.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.server.CommandProcess;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +28,26 @@ class ProjectFileTest {
 
         Files.move(root.resolve("src/.git"), root.resolve(".git"));
         assertThat(ProjectFile.search(below)).contains(file);
+    }
+
+    @Test
+    @Tag("long")
+    void anotherNameDoesNotDropTheHooksOfTheSameContent() throws IOException, InterruptedException {
+        Files.writeString(
+                root.resolve(ProjectFile.FILE_NAME), "name = shop, path = dist, hooks.health-check = \"exit 1\"");
+        assertThat(deploy("dist")).contains("the hooks of", "--project", "--no-hooks");
+        assertThat(deploy("dist", "--no-hooks")).contains("ignoring ").doesNotContain("the hooks of");
+        assertThat(deploy("docs")).contains("ignoring ").doesNotContain("the hooks of");
+    }
+
+    /** Returns the errors of a deployment under another name. No node runs, so it always fails. */
+    private String deploy(String... arguments) throws IOException, InterruptedException {
+        ProcessBuilder builder = CommandProcess.of("deploy", "--name=staging", "--node=absent.conf");
+        builder.command().addAll(List.of(arguments));
+        try (CommandProcess command = CommandProcess.start(builder.directory(root.toFile()))) {
+            assertThat(command.exitCode()).isNotZero();
+            return command.err();
+        }
     }
 
     @Test
