@@ -229,7 +229,12 @@ class CommandsOnNodesTest {
         assertThat(received().resolve("targeted")).doesNotExist();
         assertThat(console.run("send", file, "--node", node, "--where", "zone!=east"))
                 .isEqualTo(ExitCode.OK);
-        assertThat(console.err()).contains("no member matches zone=east", "only a matches", "selected 1 member: b");
+        assertThat(console.err())
+                .contains(
+                        "no member matches zone=east",
+                        "only a matches",
+                        "skipped a: it matches",
+                        "selected 1 member: b");
     }
 
     @Test

@@ -280,8 +280,8 @@ public final class RolloutMonitor {
                         : "there is no earlier deployment to return to"
                                 + (restored.isEmpty()
                                         ? ""
-                                        : ", but " + DeploymentText.formatNames(restored)
-                                                + " kept or restored what ran before")
+                                        : ", but the earlier state was kept or restored on "
+                                                + DeploymentText.formatNames(restored))
                                 + (troubled.isEmpty() ? "" : "; it remains on " + DeploymentText.formatNames(troubled));
         return "the rollout of " + DeploymentText.title(report) + " " + report.reason() + "; " + outcome;
     }

@@ -137,6 +137,9 @@ public final class GetCommand extends AdminCommand implements Runnable {
 
     @Override
     public void run() {
+        if (url.matches("[\\w-]+/[\\w.-]+")) {
+            throw new UsageException("'" + url + "' is not a URL; for a model, write hf://" + url);
+        }
         if (HubReference.hasHubScheme(url) && (output != null || noOrigin || targets.isGiven())) {
             throw new UsageException(
                     noOrigin

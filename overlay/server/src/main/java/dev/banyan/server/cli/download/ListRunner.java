@@ -61,8 +61,8 @@ final class ListRunner {
         }
         int failed = entries.size() - succeededCount.get();
         if (failed > 0) {
-            throw new CommandFailedException(
-                    failed + " of " + entries.size() + " entries failed; repeat the command to retry");
+            throw new CommandFailedException(failed + " of " + entries.size()
+                    + " entries failed; correct the errors above, and repeat the command");
         }
     }
 

@@ -58,6 +58,7 @@ public final class PinCommand extends AdminCommand {
         });
         Table<Pins.Summary> table = new Table<>(holders.keySet())
                 .name("name", Pins.Summary::name)
+                .text("version", 2, pin -> shortVersion(pin.version()))
                 .number("files", 1, Pins.Summary::files)
                 .number("size", 0, pin -> Format.bytes(pin.bytes()))
                 .number("missing", 0, pin -> pin.missingBytes() == 0 ? "" : Format.bytes(pin.missingBytes()))
@@ -90,6 +91,11 @@ public final class PinCommand extends AdminCommand {
             throw new CommandFailedException("no selected member has a pin named '" + name + "'; 'banyan pin list"
                     + node.asArguments() + "' lists the names");
         }
+    }
+
+    /** Abbreviates a model's commit or an image's digest to 12 digits. */
+    private static String shortVersion(String version) {
+        return version.replaceFirst("^(?:\\w+:)?(\\p{XDigit}{12}).*", "$1");
     }
 
     private void requireAllResponded(List<String> unsupported, List<String> unreported) {

@@ -137,9 +137,12 @@ public final class TargetOptions {
         // A node that is reached remotely omits itself from its member list.
         if (!withSelf && !client.isRemote()) {
             String self = client.status().name();
-            chosen.remove(self);
+            boolean selfMatches = chosen.remove(self);
             if (chosen.isEmpty()) {
                 throw new CommandFailedException("only " + self + " matches, and a node does not send to itself");
+            }
+            if (selfMatches) {
+                console.notice("skipped " + self + ": it matches, but a node does not send to itself");
             }
         }
         console.notice("selected " + Format.count(chosen.size(), "member", "members") + ": " + Format.names(chosen));

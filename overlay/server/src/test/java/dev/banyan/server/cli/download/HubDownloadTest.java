@@ -70,6 +70,12 @@ class HubDownloadTest {
     }
 
     @Test
+    void theErrorForABareRepositoryNamesTheScheme() {
+        assertThat(get("acme/chat")).isEqualTo(ExitCode.USAGE);
+        assertThat(console.err()).contains("write hf://acme/chat");
+    }
+
+    @Test
     void staysWithItsCommitWhenTheBranchMoves() throws IOException {
         String commit = hub.commit(FIRST);
         AtomicBoolean hasMoved = new AtomicBoolean();
