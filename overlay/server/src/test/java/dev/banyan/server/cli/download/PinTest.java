@@ -250,7 +250,7 @@ class PinTest {
         image("gh", "daily");
         run(ExitCode.OK, "preload", registry + "/app:daily", "--to", "c");
         assertThat(run(ExitCode.OK, "pin", "list").out())
-                .containsPattern("daily +4 +600\\S* kB +c\n")
+                .containsPattern("daily +\\p{XDigit}{12} +4 +600\\S* kB +c\n")
                 .doesNotContain("incoming");
     }
 
