@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * A cluster of each release has been stopped, and starts with this build. {@code src/test/fixtures/record} shows what it had done.
  *
  * <p>The upgrades in {@code SystemdInstallationTest} and {@code KubernetesTest} cover the preset checksums and the Secrets. Copied paths are read only
- * after ten minutes, so {@code LateWritesTest} has a sample of that file.
+ * after ten minutes, so {@code LateWritesTest} has a sample of that file. {@code DefaultNameTest} has one of the name of an embedded node.
  */
 @Tag("long")
 @Timeout(300)
@@ -94,7 +94,7 @@ class StoredFormatsTest {
 
     /** @param number of the release, as in the recording script */
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"9fd39a4, 1", "00ab4d57, 2", "6bb74226, 3", "d13fc4ef, 4", "65136ce6, 5"})
+    @CsvSource({"9fd39a4, 1", "00ab4d57, 2", "6bb74226, 3", "d13fc4ef, 4", "65136ce6, 5", "b2c0d444b, 6"})
     void anUpgradedClusterHasLostNothing(String commit, int number) throws Exception {
         release = number;
         log.start();
@@ -112,6 +112,7 @@ class StoredFormatsTest {
         since(3, this::deploymentHistory, this::revocations, this::mirrorMarkers, this::joinToken);
         since(4, this::pushedImage, this::durableTopic, this::issuerBackup, this::downloadHistory);
         since(5, this::signedAndPurgedTopics, this::idempotencyKey, this::grantAndLogin);
+        since(6, this::keptToken);
         runChecks();
 
         start(WEB, 2);
@@ -121,6 +122,7 @@ class StoredFormatsTest {
         since(3, this::deployment);
         since(4, this::environment, this::sentVersion, this::partialDownload);
         since(5, this::applicationHooks);
+        since(6, this::labelsOfTheFailedMember, this::imageRetention, this::idempotencyKeyOfTheStore);
         since(1, this::noWarningAboutFiles);
         runChecks();
     }
@@ -146,6 +148,11 @@ class StoredFormatsTest {
 
     private void failedMember() {
         assertThat(run(HUB, "tree")).containsPattern("unreachable since .*: lost");
+    }
+
+    /** A failed member whose labels are unknown would fail this send. */
+    private void labelsOfTheFailedMember() throws IOException {
+        run(HUB, "send --where role!=db", Files.writeString(root.resolve("selective"), "content"));
     }
 
     private void cache() throws Exception {
@@ -198,12 +205,21 @@ class StoredFormatsTest {
     }
 
     private void joinToken() throws IOException {
-        JoinToken token = JoinToken.parse(text("expected/join-token"));
-        IssuerLocation issuer = new IssuerLocation(
-                relocated(token.issuer().addresses()), token.issuer().keyId());
-        String moved = new JoinToken(token.id(), token.secret(), issuer).text();
+        String moved = relocatedToken("join-token");
         cluster.join(moved, "late").succeeds();
         cluster.join(moved, WEB, "second-web").fails(WEB);
+    }
+
+    /** The issuer deletes the token of a revoked node, unless it has recorded that the token is to be kept. */
+    private void keptToken() throws IOException {
+        cluster.join(relocatedToken("kept-token"), "successor").succeeds();
+    }
+
+    private String relocatedToken(String name) throws IOException {
+        JoinToken token = JoinToken.parse(text("expected/" + name));
+        IssuerLocation issuer = new IssuerLocation(
+                relocated(token.issuer().addresses()), token.issuer().keyId());
+        return new JoinToken(token.id(), token.secret(), issuer).text();
     }
 
     private void issuerBackup() {
@@ -219,6 +235,13 @@ class StoredFormatsTest {
         await().untilAsserted(() -> assertThat(run(HUB, "image status shop:1")).containsPattern("ready: .*hub"));
         assertThat(root.resolve("expected/manifest.json")).hasBinaryContent(pull(port, "/v2/shop/manifests/1"));
         assertThat(pull(port, "/v2/shop/blobs/" + Sha256.prefixedHex(layer))).isEqualTo(layer);
+    }
+
+    /** The push inherits {@code --keep 1}. */
+    private void imageRetention() {
+        assertThat(run(HUB, "image list")).containsPattern("nightly +1 ");
+        run(HUB, "image push --max-failures 1 --tag nightly:2", root.resolve("expected/next-image.tar"));
+        assertThat(run(HUB, "image list")).containsPattern("nightly +2 ").doesNotContainPattern("nightly +1 ");
     }
 
     private void durableTopic() {
@@ -239,15 +262,25 @@ class StoredFormatsTest {
     }
 
     private void idempotencyKey() throws Exception {
+        assertRetained(expected("receipt"), repeatKeyedRequest(HUB));
+    }
+
+    /** Only the store's index knows a key that was used through another node. */
+    private void idempotencyKeyOfTheStore() throws Exception {
+        assertThat(repeatKeyedRequest(WEB).required("publisher"))
+                .isEqualTo(expected("receipt").required("publisher"));
+    }
+
+    private JsonNode repeatKeyedRequest(String node) throws Exception {
         HttpResponse<String> response = http.send(
-                request(HUB, "/v1/topics/orders.keyed/messages?ack=stored")
+                request(node, "/v1/topics/orders.keyed/messages?ack=stored")
                         .header("Idempotency-Key", "order-17")
                         .header("Content-Type", "application/x-www-form-urlencoded")
                         .POST(HttpRequest.BodyPublishers.ofString("once"))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        assertRetained(expected("receipt"), JSON.readTree(response.body()));
         assertThat(response.headers().firstValue("Idempotent-Replayed")).hasValue("true");
+        return JSON.readTree(response.body());
     }
 
     private void grantAndLogin() throws IOException {
