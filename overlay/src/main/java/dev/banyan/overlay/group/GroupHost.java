@@ -24,6 +24,7 @@ import java.util.function.LongSupplier;
  * @param giveUp stops the node, for the given reason; must not block
  * @param seeded tells whether this node currently has a seed other than itself
  * @param soleCoreNode tells whether this node is the only member of its cluster
+ * @param joiningCluster tells whether this is a core node that has been in its cluster for less than the settle time
  * @param starved tells whether this node is persistently short of CPU time; on a core node, also true if a tree
  *     neighbour is
  */
@@ -40,6 +41,7 @@ public record GroupHost(
 
         BooleanSupplier seeded,
         BooleanSupplier soleCoreNode,
+        BooleanSupplier joiningCluster,
         LongSupplier nanoClock,
         BooleanSupplier starved,
         MessageSignatures signatures) {

@@ -617,6 +617,7 @@ public final class OverlayNode implements Overlay {
                     OverlayNode.this::stopOnFatalError,
                     () -> settings.edge().isEdge() || control.seeds().current().mayHaveOtherThan(self.address()),
                     () -> control.cluster().filter(ClusterService::isSoleMember).isPresent(),
+                    () -> control.cluster().filter(ClusterService::isJoining).isPresent(),
                     clock,
                     // A core node also counts as short of CPU if a neighbour is, so that it is slower to drop that
                     // neighbour. Near the root, dropping one would move a large subtree.

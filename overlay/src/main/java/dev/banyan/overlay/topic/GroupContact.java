@@ -6,8 +6,10 @@ public enum GroupContact {
     ESTABLISHED,
     /** The node has founded a cluster because none of its seeds responded, and is its only member. */
     ALONE,
-    /** The node is still looking for another member, or is still discovering the topic stores at its first parent. */
+    /** The node's cluster lists no other member of the group, or the node is an edge node. */
     AWAITED,
+    /** The node has not settled in its cluster, cannot reach the listed members, or is still discovering the topic stores. */
+    SEARCHING,
     /** The node has left the group without having met another member. */
     MISSED
 }

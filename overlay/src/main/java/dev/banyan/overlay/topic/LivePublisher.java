@@ -44,7 +44,7 @@ final class LivePublisher<T> {
     private static final Logger LOG = LoggerFactory.getLogger(LivePublisher.class);
     private static final Duration CONTACT_POLL = Duration.ofMillis(100);
     private static final String NO_CONTACT =
-            "this node has not met another member of its group, so nobody has received it; check its seeds";
+            "this node has not met another member of its group, so no other node has received it; check its seeds";
     private static final String NO_STORE_HINT =
             "; to publish without waiting for a store, use --ack sent (ack=sent, AckRequirement.none())";
 
@@ -527,11 +527,15 @@ final class LivePublisher<T> {
         }
     }
 
-    /** A subscription that omits this node's messages counts only if no other instance is running, so that the first can work. */
+    /**
+     * This node's subscription does not count while the group may have other members, which would never learn of the
+     * messages. One that omits this node's messages counts only if no other node is running, so that the first can work.
+     */
     private boolean hasSubscriber(GroupContact contact) {
         // The flag stays set, because the count still includes this node for a while after its subscription has ended.
         isSkippedLocally |= wiring.survey().subscribesOnlyToOthers(wiring.topic());
-        return subscriberWaiters.memberCount() > (isSkippedLocally && contact != GroupContact.ALONE ? 1 : 0);
+        return (contact == GroupContact.ALONE || contact == GroupContact.AWAITED)
+                && subscriberWaiters.memberCount() > (isSkippedLocally && contact != GroupContact.ALONE ? 1 : 0);
     }
 
     private void retryWithheld() {

@@ -208,6 +208,33 @@ class TopicApplicationNodesTest {
     }
 
     @Test
+    void aNodeThatReachesNoSeedFailsToPublishAlthoughItSubscribesItself() {
+        OverlaySettings settings = Nodes.settings("stray")
+                .with("banyan.membership.settle", "1s")
+                .withSeeds(List.of("127.0.0.1:" + FreePorts.next()));
+        CompletionStage<?> closed;
+        try (Overlay stray = Overlay.start(settings)) {
+            Topic<String> chat = stray.join("g", SOON).topic("chat", TopicCodec.text());
+            chat.onMessage(message -> handled.add(message.value())).waitUntilReady(SOON);
+            Publisher<String> publisher = chat.publisher();
+            publisher.awaitSubscribers(1, SOON).toCompletableFuture().join();
+            publisher.tryPublish("hello");
+            await().until(() -> handled.contains("hello"));
+            closed = publisher.closeAsync();
+        }
+
+        assertThatThrownBy(() -> Await.result(closed, SOON)).hasMessageContaining("has not met another member");
+    }
+
+    @Test
+    void theOnlyMemberOfAGroupPublishesToItsOwnSubscriber() {
+        Topic<String> notes = nodes.node("b").join("private", SOON).topic("notes", TopicCodec.text());
+        notes.onMessage(_ -> {}).waitUntilReady(SOON);
+
+        assertThat(notes.publisher().publish("x")).succeedsWithin(SOON);
+    }
+
+    @Test
     void aSoleInstancePublishesIfItsRegistryListsNoOther() {
         try (Overlay sole = Overlay.start(Nodes.settings("sole").withDiscovery(List::of))) {
             Topic<String> news = sole.join("g", SOON).topic("news", TopicCodec.text());

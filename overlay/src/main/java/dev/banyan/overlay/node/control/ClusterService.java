@@ -69,6 +69,7 @@ public final class ClusterService {
     private volatile ClusterSystem current;
     private volatile Consumer<ActorSystem<?>> follower = _ -> {};
     private volatile MembershipView view = MembershipView.NONE;
+    private volatile long memberSinceNanos;
     private volatile boolean rebuilding;
     private volatile boolean stopping;
 
@@ -198,7 +199,10 @@ public final class ClusterService {
                     addresses,
                     groups,
                     this::execute,
-                    published -> view = published,
+                    published -> {
+                        memberSinceNanos = view.member() ? memberSinceNanos : System.nanoTime();
+                        view = published;
+                    },
                     node.clock(),
                     node.starved(),
                     setup.tls().map(own -> own::probeTrustFailure),
@@ -313,6 +317,13 @@ public final class ClusterService {
         return rebuilding
                 ? CompletableFuture.completedFuture(Done.getInstance())
                 : current.leave(() -> joinRequested.getNow(true));
+    }
+
+    /** Whether this node is in no cluster, or has joined it too recently to know the members of its groups. Any thread. */
+    public boolean isJoining() {
+        return !view.member()
+                || System.nanoTime() - memberSinceNanos
+                        < settings.group().settleTime().toNanos();
     }
 
     /** Whether this node is in a cluster that has no other member. Any thread. */

@@ -80,7 +80,13 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
         if (features.sessions.hasLeft()) {
             return GroupContact.MISSED;
         }
-        return firstHost.soleCoreNode().getAsBoolean() ? GroupContact.ALONE : GroupContact.AWAITED;
+        if (firstHost.soleCoreNode().getAsBoolean()) {
+            return GroupContact.ALONE;
+        }
+        boolean isSearching = hasMetMember
+                || firstHost.joiningCluster().getAsBoolean()
+                || features.sessions.session().knownMembers().size() > 1;
+        return isSearching ? GroupContact.SEARCHING : GroupContact.AWAITED;
     }
 
     TopicStats plusEarlierStats(TopicStats current) {

@@ -41,6 +41,7 @@ public final class FakeGroup implements GroupContext {
             reason -> {},
             () -> false,
             () -> false,
+            () -> false,
             System::nanoTime,
             () -> false,
             MessageSignatures.none());
