@@ -140,9 +140,7 @@ final class MemberFeatures {
                 id -> session().features().sample(id)));
         this.storageSurvey = new Lazy<>(() -> new StorageSurvey(state.queries(), services.usage()));
         this.pins = new Lazy<>(() -> new PinSurvey(
-                self,
-                state.queries(),
-                () -> services.fetch().get().contentCache().map(cache -> cache.pins())));
+                state.queries(), () -> services.fetch().get().contentCache().map(cache -> cache.pins())));
         this.interruptions = new InterruptionWatch(streams);
         this.topics = new Topics(
                 groupName, streams, services.topic(), host.nanoClock(), addressees, durableTopics, state.queries());

@@ -52,7 +52,7 @@ public final class PinSurvey {
     private static final int PARTIAL_PINS_MAX = 16;
 
     /** Consecutive entries of a pin (a named set of files), from {@code offset}, out of {@code count} in total. */
-    record Page(String source, long id, int offset, int count, Pin part, boolean extend, boolean dryRun) {}
+    record Page(long id, int offset, int count, Pin part, boolean extend, boolean dryRun) {}
 
     /**
      * The response to a page. A refusal is not thrown, because older nodes drop a failure's reason when relaying it.
@@ -62,7 +62,6 @@ public final class PinSurvey {
      */
     record Reply(String refusal, int percent) {}
 
-    private final String self;
     private final Supplier<Optional<Pins>> ownPins;
     private final Questions<Page, Reply> pinQueries;
     private final Questions<String, Boolean> unpinQueries;
@@ -70,8 +69,7 @@ public final class PinSurvey {
     private final Map<Long, Map<String, Long>> partialPins = new LinkedHashMap<>();
 
     /** @param ownPins returns this node's pins, or empty if this node has no cache; may block */
-    PinSurvey(String self, QueryService queries, Supplier<Optional<Pins>> ownPins) {
-        this.self = self;
+    PinSurvey(QueryService queries, Supplier<Optional<Pins>> ownPins) {
         this.ownPins = ownPins;
         this.pinQueries =
                 queries.reservedQuestions(PREFIX + "add", TopicCodec.cbor(Page.class), TopicCodec.cbor(Reply.class));
@@ -85,7 +83,7 @@ public final class PinSurvey {
     }
 
     /**
-     * Pins files on the selected members other than this node, after all that respond have confirmed that the files
+     * Pins files on the selected members, after all that respond have confirmed that the files
      * fit. See {@link Pins#pin}.
      *
      * @param to names and labels; empty for all members
@@ -100,8 +98,8 @@ public final class PinSurvey {
                 Map<String, Long> part =
                         entries.subList(offset, Math.min(entries.size(), offset + PAGE_ENTRIES)).stream()
                                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-                pages.add(new Page(
-                        self, id, offset, entries.size(), new Pin(pin.name(), pin.version(), part), extend, dryRun));
+                pages.add(
+                        new Page(id, offset, entries.size(), new Pin(pin.name(), pin.version(), part), extend, dryRun));
             }
         }
         return sendPages(pages.iterator(), to, new GatheredAnswers<>(new TreeMap<>(), List.of(), List.of()));
@@ -117,7 +115,6 @@ public final class PinSurvey {
             requireNoRefusal(page, answers.byMember());
             SortedMap<String, Integer> percents = new TreeMap<>();
             answers.byMember().forEach((member, reply) -> percents.put(member, reply.percent()));
-            percents.remove(self);
             GatheredAnswers<Integer> merged = new GatheredAnswers<>(
                     percents,
                     union(answersSoFar.without(), answers.without()),
@@ -174,7 +171,7 @@ public final class PinSurvey {
 
     private synchronized Reply receive(Page page) {
         // A member without a cache does not refuse here: the subsequent transfer fails on it, and reports the reason.
-        Optional<Pins> pins = ownPins.get().filter(_ -> !page.source().equals(self));
+        Optional<Pins> pins = ownPins.get();
         if (pins.isEmpty()) {
             return new Reply("", 0);
         }

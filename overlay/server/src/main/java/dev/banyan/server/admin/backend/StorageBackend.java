@@ -58,7 +58,7 @@ public class StorageBackend {
 
     /**
      * Pins files under the name and version of {@code pin} on the members that {@code to} selects, or on all members if
-     * it is empty. This node is always skipped.
+     * it is empty.
      *
      * <p>A pin exempts files from cache eviction. If the cache entries of some files cannot be determined, the pin is merged
      * with the earlier pin of that name, which might cover those files. The merged pin has no version, so the next

@@ -61,7 +61,7 @@ import picocli.CommandLine.Parameters;
             "The origin sends the content once, and the command waits until the members have it. 'banyan"
                     + " get' and the registry mirror then find it in the cache. Private images use your 'docker"
                     + " login' or 'podman login'.",
-            "The content is pinned: the recipients keep it until 'banyan pin remove', or until a preload of the same name replaces it."
+            "The content is pinned: the selected members keep it until 'banyan pin remove', or until a preload of the same name replaces it."
                     + " If it does not fit on every recipient, nothing is sent.",
             "An interrupt or --timeout does not stop the running transfer, but skips the remaining layers of an image or entries of a list. --detach takes a single URL, and prints the transfer ID.",
             "--to also accepts 'all' (the default) or a count of members, chosen at random among those"
@@ -134,6 +134,8 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
     private int recipientCount;
     /** The names or labels of the recipients; empty for all members, or if the node chooses them for a count. */
     private List<String> recipients = List.of();
+    /** The members that pin the content: the recipients, and this node if it is selected. */
+    private List<String> holders = List.of();
 
     private long startNanos;
     /** Whether a transfer has been requested. The first transfer starts even if the timeout has passed. */
@@ -157,21 +159,26 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
         }
         boolean isCount = to.size() == 1 && COUNT_PATTERN.matcher(to.getFirst()).matches();
         recipientCount = isCount ? Integer.parseInt(to.getFirst()) : 0;
-        recipients = targets.isGiven()
-                ? targets.otherMembers(isCount || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
+        holders = targets.isGiven()
+                ? targets.members(isCount || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
                 : List.of();
-        if (isCount && recipients.isEmpty() && !noPin) {
+        if (isCount && holders.isEmpty() && !noPin) {
             // Choose the members here rather than on the node, so that all files of a pin go to the same members.
-            String self = node.client().status().name();
-            recipients = node.client().members().stream()
-                    .map(MemberLine::name)
-                    .filter(name -> !name.equals(self))
-                    .toList();
+            holders = node.client().members().stream().map(MemberLine::name).toList();
         }
-        if (isCount && !recipients.isEmpty()) {
-            List<String> shuffled = new ArrayList<>(recipients);
-            Collections.shuffle(shuffled);
-            recipients = shuffled.subList(0, Math.min(recipientCount, shuffled.size()));
+        if (!holders.isEmpty()) {
+            String self = node.client().status().name();
+            recipients = new ArrayList<>(holders);
+            recipients.removeIf(self::equals);
+            if (recipients.isEmpty()) {
+                throw new CommandFailedException(
+                        "only " + self + " is selected; use 'banyan get', or run this command on another node");
+            }
+            if (isCount) {
+                Collections.shuffle(recipients);
+                recipients = recipients.subList(0, Math.min(recipientCount, recipients.size()));
+                holders = recipients;
+            }
         }
         try {
             FetchOptions options = fetchArguments.options(false);
@@ -266,7 +273,7 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
         }
         String name = Objects.requireNonNullElse(pinName, defaultName);
         Function<String, PinRequest> requestWithName =
-                as -> new PinRequest(as, Optional.of(version), files, RecipientFields.of(recipients));
+                as -> new PinRequest(as, Optional.of(version), files, RecipientFields.of(holders));
         if (waitArguments.detaches() || !pinTemporarily(name, requestWithName.apply(name + TEMPORARY_PIN_SUFFIX))) {
             pinAndSend(requestWithName.apply(name), transfers);
             return;
@@ -275,7 +282,7 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
             transfers.run();
             pinAndSend(requestWithName.apply(name), () -> {});
         } finally {
-            node.client().storage().unpin(name + TEMPORARY_PIN_SUFFIX, recipients);
+            node.client().storage().unpin(name + TEMPORARY_PIN_SUFFIX, holders);
         }
     }
 

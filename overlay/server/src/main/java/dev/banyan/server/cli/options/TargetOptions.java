@@ -86,7 +86,7 @@ public final class TargetOptions {
      * @throws CommandFailedException if no member matches
      */
     public List<String> otherMembers(Console console, AdminClient client) {
-        return otherMembers(to(), console, client);
+        return resolveAndPrint(to(), console, client, false);
     }
 
     /**
@@ -100,9 +100,9 @@ public final class TargetOptions {
         return where().map(selector -> selector.restrict(to())).orElse(to());
     }
 
-    /** As {@link #otherMembers(Console, AdminClient)}, with the given entries in place of {@code --to}. */
-    public List<String> otherMembers(List<String> toEntries, Console console, AdminClient client) {
-        return resolveAndPrint(toEntries, console, client, false);
+    /** As {@link #members(Console, AdminClient)}, with the given entries in place of {@code --to}. */
+    public List<String> members(List<String> toEntries, Console console, AdminClient client) {
+        return resolveAndPrint(toEntries, console, client, true);
     }
 
     private List<String> resolveAndPrint(

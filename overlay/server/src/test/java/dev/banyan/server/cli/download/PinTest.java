@@ -204,15 +204,27 @@ class PinTest {
             run(ExitCode.OK, "preload", "-i", list.toString(), "--pin", "daily");
         }
 
-        assertThat(run(ExitCode.OK, "pin", "list").out()).containsPattern("daily +2 +600\\S* kB +b, c\n");
+        assertThat(run(ExitCode.OK, "pin", "list").out()).containsPattern("daily +2 +600\\S* kB +a, b, c\n");
         assertThat(runOn("b", ExitCode.FAILED, "store", "remove", file("tuesday-1"))
                         .err())
                 .contains("banyan pin remove daily");
         assertThat(runOn("c", ExitCode.OK, "pin", "remove", "daily", "--to", "b")
                         .out())
                 .isEqualTo("unpinned daily on b\n");
-        assertThat(run(ExitCode.OK, "pin", "remove", "daily").out()).isEqualTo("unpinned daily on c\n");
+        assertThat(run(ExitCode.OK, "pin", "remove", "daily").out()).isEqualTo("unpinned daily on a, c\n");
         assertThat(run(ExitCode.FAILED, "pin", "remove", "daily").err()).contains("no selected member has a pin");
+    }
+
+    @Test
+    void theNodeThatRunsThePreloadPinsTheContentIfItIsSelected() {
+        run(ExitCode.OK, "preload", file("own"), "--to", "a,c", "--pin", "own");
+        run(ExitCode.OK, "preload", file("matched"), "--where", "role!=db", "--pin", "matched");
+
+        assertThat(run(ExitCode.OK, "pin", "list").out())
+                .containsPattern("own +1 +300\\S* kB +a, c\n")
+                .containsPattern("matched +1 +300\\S* kB +a, b, c\n");
+        assertThat(run(ExitCode.FAILED, "preload", file("alone"), "--to", "a").err())
+                .contains("only a is selected");
     }
 
     @Test
@@ -223,7 +235,7 @@ class PinTest {
                 List.of(file("full"), server.uri("/empty").toString()));
         run(ExitCode.OK, "preload", "-i", list.toString());
 
-        assertThat(run(ExitCode.OK, "pin", "list").out()).containsPattern("with-empty +2 +300\\S* kB +b, c\n");
+        assertThat(run(ExitCode.OK, "pin", "list").out()).containsPattern("with-empty +2 +300\\S* kB +a, b, c\n");
     }
 
     @Test
@@ -231,7 +243,7 @@ class PinTest {
         run(ExitCode.OK, "preload", file("good"), "--pin", "data");
         run(ExitCode.FAILED, "preload", server.uri("/absent").toString(), "--pin", "data");
 
-        assertThat(run(ExitCode.OK, "pin", "list", "da").out()).containsPattern("data +1 +300\\S* kB +b, c\n");
+        assertThat(run(ExitCode.OK, "pin", "list", "da").out()).containsPattern("data +1 +300\\S* kB +a, b, c\n");
     }
 
     @Test
@@ -265,7 +277,7 @@ class PinTest {
 
         assertThat(run(ExitCode.FAILED, "preload", server.uri("/moving").toString())
                         .err())
-                .contains("not completely pinned on b, c");
+                .contains("not completely pinned on a, b, c");
     }
 
     @Test
@@ -278,6 +290,7 @@ class PinTest {
                 .toList();
         client().storage().pin(new PinRequest("many", Optional.empty(), files, RecipientFields.of(List.of())));
 
-        assertThat(run(ExitCode.OK, "pin", "list").out()).containsPattern("many +700 +700\\S* kB +700\\S* kB +b, c\n");
+        assertThat(run(ExitCode.OK, "pin", "list").out())
+                .containsPattern("many +700 +700\\S* kB +700\\S* kB +a, b, c\n");
     }
 }
