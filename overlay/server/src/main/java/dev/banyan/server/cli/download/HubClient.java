@@ -153,6 +153,11 @@ record HubClient(Console console, OriginClient origin, String endpoint, FetchOpt
         return new CommandFailedException(message, failure);
     }
 
+    /** Whether a failure from {@link #withHubAdvice} is a refusal of access, which recurs for each file of the repository. */
+    static boolean isDenial(RuntimeException failure) {
+        return String.valueOf(failure.getMessage()).endsWith(ACCESS_ADVICE);
+    }
+
     private CommandFailedException refusal(OriginResponse response) {
         if (response.header("X-Error-Code").orElse("").equals("RevisionNotFound")) {
             return failure("it has no revision '" + reference.revision() + "'; write a slash in a revision as %2F");

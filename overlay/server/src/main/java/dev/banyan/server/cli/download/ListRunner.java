@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
@@ -20,6 +21,7 @@ final class ListRunner {
     private final Progress bar;
     private final AtomicInteger nextIndex = new AtomicInteger();
     private final AtomicInteger succeededCount = new AtomicInteger();
+    private final AtomicBoolean isDenialShown = new AtomicBoolean();
 
     // These three fields and the bar are guarded by this.
     private long doneBytes;
@@ -75,7 +77,9 @@ final class ListRunner {
                 succeededCount.incrementAndGet();
                 draw();
             } catch (CommandFailedException | IllegalArgumentException e) {
-                console.notice(entries.get(index).label() + ": " + e.getMessage());
+                if (!HubClient.isDenial(e) || !isDenialShown.getAndSet(true)) {
+                    console.notice(entries.get(index).label() + ": " + e.getMessage());
+                }
             } catch (RuntimeException e) {
                 unexpected = unexpected == null ? e : unexpected;
             }

@@ -165,10 +165,10 @@ class HubDownloadTest {
 
     @Test
     void usesTheStoredTokenOfTheHubsClient() throws IOException {
-        hub.commit(Map.of("a", "1"));
+        hub.commit(Map.of("a", "1", "b", "2", "c", "3"));
         environment.remove("HF_TOKEN");
         assertThat(get("hf://org/model")).isEqualTo(ExitCode.FAILED);
-        assertThat(console.err()).contains("401", "HF_TOKEN");
+        assertThat(console.err()).containsOnlyOnce("status 401").contains("HF_TOKEN");
 
         Path home = Files.createDirectories(directory.resolve(".cache/huggingface"));
         Files.writeString(home.resolve("token"), MockHub.TOKEN + "\n");
