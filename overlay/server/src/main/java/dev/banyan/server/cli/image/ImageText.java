@@ -42,7 +42,7 @@ final class ImageText {
                         4,
                         image -> Instant.ofEpochSecond(image.pushedMillis() / 1000)
                                 .toString())
-                .text("BY", 5, ImageLine::author);
+                .text("NODE", 5, ImageLine::author);
     }
 
     private static String tag(ImageLine image) {
