@@ -11,7 +11,6 @@ public final class SimViolation extends RuntimeException {
 
     private final long seed;
     private final long nanos;
-    private final int node;
 
     SimViolation(String what, long seed, long nanos, int node, String event, String rerun, @Nullable Throwable cause) {
         super(
@@ -20,7 +19,6 @@ public final class SimViolation extends RuntimeException {
                 cause);
         this.seed = seed;
         this.nanos = nanos;
-        this.node = node;
     }
 
     /** The seed of the run. */
@@ -31,11 +29,6 @@ public final class SimViolation extends RuntimeException {
     /** The virtual time of the violation, in nanoseconds. */
     public long nanos() {
         return nanos;
-    }
-
-    /** The node at which the violation was detected. */
-    public int node() {
-        return node;
     }
 
     private static String seconds(long nanos) {

@@ -61,7 +61,7 @@ class SimulationTest {
         assertThatThrownBy(() -> sim.runFor(Duration.ofSeconds(1)))
                 .isInstanceOfSatisfying(SimViolation.class, violation -> {
                     assertThat(violation.seed()).isEqualTo(1);
-                    assertThat(violation.node()).isEqualTo(1);
+                    assertThat(violation).hasMessageContaining(" node=1 ");
                     assertThat(violation.nanos()).isEqualTo(10 * MILLI);
                 })
                 .hasMessageContaining("node 1 heard something")

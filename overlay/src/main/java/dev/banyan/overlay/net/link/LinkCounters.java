@@ -159,11 +159,6 @@ public final class LinkCounters {
         return peers.snapshot();
     }
 
-    /** The number of evictions from {@link #peers}. The counts of an evicted peer restart at zero if it reconnects. */
-    public long peersEvicted() {
-        return peers.evictionCount();
-    }
-
     PeerCounters peerCounters() {
         return peers;
     }

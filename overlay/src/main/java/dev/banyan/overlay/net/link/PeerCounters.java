@@ -42,8 +42,6 @@ final class PeerCounters {
     /** Peers without a connection, in the order in which they disconnected. */
     private final LinkedHashMap<String, Counter> disconnected = new LinkedHashMap<>();
 
-    private long evictionCount;
-
     PeerCounters(int peersMax) {
         this.peersMax = peersMax;
     }
@@ -80,16 +78,11 @@ final class PeerCounters {
         return bytes;
     }
 
-    synchronized long evictionCount() {
-        return evictionCount;
-    }
-
     private void evictExcess() {
         var oldest = disconnected.values().iterator();
         while (connected.size() + disconnected.size() > peersMax && oldest.hasNext()) {
             oldest.next();
             oldest.remove();
-            evictionCount++;
         }
     }
 }

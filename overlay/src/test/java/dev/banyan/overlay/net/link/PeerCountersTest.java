@@ -47,7 +47,6 @@ class PeerCountersTest {
         peers.closed(oslo);
         peers.opened("riga");
         assertThat(peers.snapshot()).containsOnlyKeys("oslo", "riga");
-        assertThat(peers.evictionCount()).isEqualTo(1);
     }
 
     @Test
@@ -60,7 +59,6 @@ class PeerCountersTest {
         assertThat(peers.snapshot()).containsOnlyKeys("oslo", "riga");
         peers.closed(oslo);
         assertThat(peers.snapshot()).containsOnlyKeys("riga");
-        assertThat(peers.evictionCount()).isEqualTo(1);
     }
 
     @Test
@@ -107,8 +105,7 @@ class PeerCountersTest {
             open(a, c, TREE);
             assertThat(a.service.counters().peers()).containsOnlyKeys("b", "c");
             toB.link().close("done");
-            await().until(() -> a.service.counters().peersEvicted() == 1);
-            assertThat(a.service.counters().peers()).containsOnlyKeys("c");
+            await().untilAsserted(() -> assertThat(a.service.counters().peers()).containsOnlyKeys("c"));
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** A node's thread pool for disk I/O and hashing, with a bounded queue. Thread-safe. */
@@ -31,7 +30,6 @@ public final class DiskPool implements AutoCloseable {
     private final boolean shared;
     private final int tasksMax;
     private final Semaphore taskPermits;
-    private final LongAdder refused = new LongAdder();
     /** Null if this pool is itself the one for small content. */
     private final @Nullable DiskPool smallContentPool;
 
@@ -68,12 +66,10 @@ public final class DiskPool implements AutoCloseable {
     /**
      * Submits a task without blocking. The task must handle its own failures.
      *
-     * @return whether the task will run; {@code false} if the queue is full or the pool is closed. The refusal is
-     *     counted, and the caller may retry later
+     * @return whether the task will run; {@code false} if the queue is full or the pool is closed
      */
     public boolean offer(Runnable task) {
         if (closed || !taskPermits.tryAcquire()) {
-            refused.increment();
             return false;
         }
         try {
@@ -87,7 +83,6 @@ public final class DiskPool implements AutoCloseable {
             return true;
         } catch (RejectedExecutionException e) {
             taskPermits.release();
-            refused.increment();
             return false;
         }
     }
@@ -115,11 +110,6 @@ public final class DiskPool implements AutoCloseable {
         return tasksMax
                 - taskPermits.availablePermits()
                 + (smallContentPool == null ? 0 : smallContentPool.pendingTasks());
-    }
-
-    /** The number of tasks refused so far. Unlike {@link #pendingTasks}, it omits the pool for small content. */
-    public long refusedTasks() {
-        return refused.sum();
     }
 
     /**

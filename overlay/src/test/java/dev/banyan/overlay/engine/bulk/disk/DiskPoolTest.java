@@ -26,7 +26,6 @@ class DiskPoolTest {
             taken += offered ? 1 : 0;
         }
         assertThat(taken).isEqualTo(5);
-        assertThat(pool.refusedTasks()).isEqualTo(5);
         assertThat(pool.pendingTasks()).isEqualTo(5);
         go.countDown();
         pool.close();
