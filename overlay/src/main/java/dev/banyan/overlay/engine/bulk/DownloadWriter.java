@@ -15,15 +15,13 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.zip.CRC32;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes content to disk while this node downloads it from an origin server. Other members receive the written chunks during
  * the download. The writer works sequentially. If an earlier download has left a partial copy, the writer resumes after
  * the prefix that it can verify.
  *
- * <p>If the cache key is a SHA-256 digest ({@value Digests#KEY_PREFIX} and 64 hexadecimal digits), the last chunk is made
- * available only if the content matches that digest.
+ * <p>If the cache key states a digest, the last chunk is made available only if the content matches it.
  *
  * <p>The methods block. Only one thread at a time may call them.
  */
@@ -32,7 +30,7 @@ public final class DownloadWriter {
     private final TransferFile file;
     private final ByteBufAllocator allocator;
     private final Consumer<TransferEvent> actor;
-    private final @Nullable MessageDigest contentDigest;
+    private final MessageDigest[] contentHashers;
     private final MessageDigest chunkDigest = Sha256.create();
     private final CRC32 checksum = new CRC32();
     private final MessageDigest digestOfChunkDigests = Sha256.create();
@@ -57,7 +55,7 @@ public final class DownloadWriter {
         this.file = file;
         this.allocator = allocator;
         this.actor = actor;
-        this.contentDigest = cacheKey().startsWith(Digests.KEY_PREFIX) ? Sha256.create() : null;
+        this.contentHashers = Digests.hashersFor(cacheKey(), header.fileBytes());
         this.sink = sink;
         this.chunkDigests = new byte[header.chunkCount()][];
         this.verifiedFile = file.verifyingView(index -> chunkDigests[index]);
@@ -143,8 +141,8 @@ public final class DownloadWriter {
     private void hashAndAdvance(byte[] bytes, int from, int length) throws StoreException {
         chunkDigest.update(bytes, from, length);
         checksum.update(bytes, from, length);
-        if (contentDigest != null) {
-            contentDigest.update(bytes, from, length);
+        for (MessageDigest hasher : contentHashers) {
+            hasher.update(bytes, from, length);
         }
         position += length;
         boolean ended = position % header.chunkBytes() == 0 || position == header.fileBytes();
@@ -172,11 +170,8 @@ public final class DownloadWriter {
     }
 
     private void requireExpectedDigest() throws StoreException {
-        if (contentDigest == null) {
-            return;
-        }
         try {
-            Digests.requireMatchesKey(cacheKey(), contentDigest);
+            Digests.requireMatchesKey(cacheKey(), contentHashers);
         } catch (StoreException e) {
             hasDigestMismatch = true;
             file.discardCopy();

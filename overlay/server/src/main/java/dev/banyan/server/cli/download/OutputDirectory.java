@@ -1,18 +1,16 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.transfer.FileNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -98,15 +96,11 @@ final class OutputDirectory {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(file)) {
-            MessageDigest hasher = Sha256.create();
-            if (!digest.startsWith(Sha256.PREFIX)) {
-                hasher = MessageDigest.getInstance("SHA-1");
-                hasher.update(("blob " + Files.size(file) + "\0").getBytes(StandardCharsets.US_ASCII));
-            }
+            MessageDigest hasher = Digests.hashersFor(digest, Files.size(file))[0];
             long bytes = new DigestInputStream(in, hasher).transferTo(OutputStream.nullOutputStream());
             boolean matches = digest.endsWith(":" + HexFormat.of().formatHex(hasher.digest()));
             return matches ? Optional.of(bytes) : Optional.empty();
-        } catch (IOException | NoSuchAlgorithmException e) {
+        } catch (IOException e) {
             throw new CommandFailedException("cannot read " + file + ": " + e, e);
         }
     }

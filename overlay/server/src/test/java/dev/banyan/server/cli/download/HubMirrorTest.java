@@ -105,6 +105,26 @@ class HubMirrorTest {
     }
 
     @Test
+    void aCorruptFileFromGitIsNeitherPreloadedNorCached() throws Exception {
+        startNode(true);
+        hub.corrupt.add("config.json");
+        String url = hub.api.uri("/org/model/resolve/main/config.json").toString();
+
+        assertThat(console.run(
+                        "preload",
+                        url,
+                        "-H",
+                        "Authorization: Bearer " + MockHub.TOKEN,
+                        "--node",
+                        directory + "/a.conf"))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(console.err()).contains("the content has the digest git:");
+
+        hub.corrupt.clear();
+        load(commit, "config.json");
+    }
+
+    @Test
     void servesADownloadedModelUnderEveryRevisionButOnlyWithItsToken() throws Exception {
         startNode(true);
         assertThat(get(MockHub.TOKEN, "hf://org/model", "--output-dir", directory + "/out"))

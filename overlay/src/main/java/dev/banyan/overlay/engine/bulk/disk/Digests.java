@@ -6,11 +6,15 @@ import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * SHA-256 digests of chunks and files. Each chunk has a digest. The digest of a file is the SHA-256 of all its chunk
@@ -26,6 +30,9 @@ public final class Digests {
     public static final int DIGEST_BYTES = 32;
 
     private static final int TOKEN_BYTES = 8;
+
+    /** The cache key of a model hub's file that is stored in Git. Its entity tag is the ID of the blob. */
+    private static final Pattern GIT_KEY = Pattern.compile("^\\S+/resolve/-/\\S+ \\d+ etag \"(\\p{XDigit}{40})\"$");
 
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Sha256::create);
 
@@ -82,18 +89,40 @@ public final class Digests {
         return HexFormat.of().formatHex(ofAll(List.of(text.getBytes(StandardCharsets.UTF_8))), 0, TOKEN_BYTES);
     }
 
+    /** Returns new hashers for content with this cache key or {@code git:HEX} digest; none if it states no digest. */
+    public static MessageDigest[] hashersFor(String key, long contentBytes) {
+        if (!digestIn(key).startsWith("git:")) {
+            return key.startsWith(KEY_PREFIX) ? new MessageDigest[] {Sha256.create()} : new MessageDigest[0];
+        }
+        try {
+            MessageDigest blob = MessageDigest.getInstance("SHA-1");
+            blob.update(("blob " + contentBytes + "\0").getBytes(StandardCharsets.US_ASCII));
+            // A proxy of the hub may state the SHA-1 of the bare content instead.
+            return new MessageDigest[] {blob, MessageDigest.getInstance("SHA-1")};
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-1", e);
+        }
+    }
+
+    private static String digestIn(String key) {
+        return GIT_KEY.matcher(key).replaceFirst("git:$1").toLowerCase(Locale.ROOT);
+    }
+
     /**
-     * Compares the digest of content with the digest in its cache key.
+     * Compares content with the digest in its cache key.
      *
-     * @param key starts with {@link #KEY_PREFIX}
-     * @param contentDigest a digest that has been updated with all bytes of the content; this method resets it
-     * @throws StoreException if the digests differ
+     * @param hashers as from {@link #hashersFor}, and updated with all bytes of the content; this method resets them
+     * @throws StoreException if there are hashers, and none yields the digest
      */
-    public static void requireMatchesKey(String key, MessageDigest contentDigest) throws StoreException {
-        String found = Sha256.formatDigest(contentDigest.digest());
-        if (!found.equalsIgnoreCase(key)) {
+    public static void requireMatchesKey(String key, MessageDigest... hashers) throws StoreException {
+        String expected = digestIn(key);
+        List<String> found = Stream.of(hashers)
+                .map(hasher -> expected.split(":")[0] + ":" + HexFormat.of().formatHex(hasher.digest()))
+                .toList();
+        if (!found.isEmpty() && !found.contains(expected)) {
             throw new StoreException(
-                    StoreException.Kind.SOURCE_CHANGED, "the content has the digest " + found + ", not " + key);
+                    StoreException.Kind.SOURCE_CHANGED,
+                    "the content has the digest " + found.getFirst() + ", not " + expected);
         }
     }
 }
