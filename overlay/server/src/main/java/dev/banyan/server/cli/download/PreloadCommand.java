@@ -174,7 +174,10 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
                 throw new CommandFailedException(
                         "only " + self + " is selected; use 'banyan get', or run this command on another node");
             }
-            if (isCount) {
+            if (isCount && recipientCount == holders.size()) {
+                // The count includes this node if the others do not suffice.
+                recipientCount = recipients.size();
+            } else if (isCount) {
                 Collections.shuffle(recipients);
                 recipients = recipients.subList(0, Math.min(recipientCount, recipients.size()));
                 holders = recipients;

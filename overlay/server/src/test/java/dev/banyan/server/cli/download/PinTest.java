@@ -219,8 +219,10 @@ class PinTest {
     void theNodeThatRunsThePreloadPinsTheContentIfItIsSelected() {
         run(ExitCode.OK, "preload", file("own"), "--to", "a,c", "--pin", "own");
         run(ExitCode.OK, "preload", file("matched"), "--where", "role!=db", "--pin", "matched");
+        run(ExitCode.OK, "preload", file("counted"), "--to", "3", "--pin", "counted");
 
         assertThat(run(ExitCode.OK, "pin", "list").out())
+                .containsPattern("counted +1 +300\\S* kB +a, b, c\n")
                 .containsPattern("own +1 +300\\S* kB +a, c\n")
                 .containsPattern("matched +1 +300\\S* kB +a, b, c\n");
         assertThat(run(ExitCode.FAILED, "preload", file("alone"), "--to", "a").err())
