@@ -64,13 +64,6 @@ public record ForestRoster(int source, SortedMap<Integer, Integer> childLimits) 
         return new ForestRoster(source, limits);
     }
 
-    /** Returns this roster with the member added, or with its child limit replaced. */
-    public ForestRoster with(int member, int childLimit) {
-        TreeMap<Integer, Integer> limits = new TreeMap<>(childLimits);
-        limits.put(member, childLimit);
-        return new ForestRoster(source, limits);
-    }
-
     /** Returns the number of members, including the source. */
     public int size() {
         return childLimits.size();

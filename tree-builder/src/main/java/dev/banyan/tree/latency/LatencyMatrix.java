@@ -77,20 +77,4 @@ public final class LatencyMatrix {
         }
         return rttNanos[a * size + b];
     }
-
-    /**
-     * Returns the round-trip time between two points by name, in nanoseconds.
-     *
-     * @throws IllegalArgumentException if either name is unknown
-     */
-    public long rttNanos(String a, String b) {
-        return rttNanos(requireIndex(a), requireIndex(b));
-    }
-
-    private int requireIndex(String name) {
-        return indexOf(name)
-                .orElseThrow(() -> new IllegalArgumentException("the latency matrix has no point '" + name
-                        + "'; it has " + names.size() + " points, starting with "
-                        + names.stream().limit(5).toList()));
-    }
 }

@@ -81,8 +81,8 @@ class ForestTest {
             int member = 1 + random.nextInt(199);
             ForestRoster changed = switch (random.nextInt(3)) {
                 case 0 -> roster.without(List.of(member));
-                case 1 -> roster.with(member, 5 + random.nextInt(6));
-                default -> roster.with(member, 3);
+                case 1 -> withLimit(roster, member, 5 + random.nextInt(6));
+                default -> withLimit(roster, member, 3);
             };
             forest = forest.replan(cities::oneWayNanos, changed, SETTINGS.withStripes(3));
             assertHolds(forest, cities);
@@ -108,7 +108,7 @@ class ForestTest {
         ForestSettings one = new ForestSettings(1, 20, 0);
         Forest full = Forest.plan(line, new ForestRoster(0, new TreeMap<>(Map.of(0, 1, 1, 2, 2, 0, 3, 0))), one);
 
-        Forest forest = full.replan(line, full.roster().with(4, 1), one);
+        Forest forest = full.replan(line, withLimit(full.roster(), 4, 1), one);
 
         assertThat(forest.parent(0, 1)).isZero();
         assertThat(forest.parent(0, 4)).isEqualTo(1);
@@ -150,9 +150,9 @@ class ForestTest {
         DelayFunction one = (from, to) -> 1;
         assertThatThrownBy(() -> Forest.plan(one, ForestRoster.uniform(50, 0, 3), SETTINGS))
                 .hasMessageContaining("the source needs a child in each of 4 stripes, but its child limit is 3");
-        assertThatThrownBy(() -> Forest.plan(one, ForestRoster.uniform(50, 0, 3).with(0, 4), SETTINGS))
+        assertThatThrownBy(() -> Forest.plan(one, withLimit(ForestRoster.uniform(50, 0, 3), 0, 4), SETTINGS))
                 .hasMessageContaining("need 196 child slots, but the members have 151 in total");
-        ForestRoster lumped = ForestRoster.uniform(9, 0, 0).with(0, 2).with(1, 16);
+        ForestRoster lumped = withLimit(withLimit(ForestRoster.uniform(9, 0, 0), 0, 2), 1, 16);
         assertThatThrownBy(() -> Forest.plan(one, lumped, SETTINGS.withStripes(2)))
                 .hasMessageContaining("one stripe has room for only 1 of 8");
     }
@@ -165,10 +165,10 @@ class ForestTest {
                 .hasMessageContaining("was -5");
         assertThatThrownBy(() -> ForestRoster.uniform(0, 0, 4)).hasMessage("members must be 1..100000, was 0");
         assertThatThrownBy(() -> ForestRoster.uniform(2, 2, 4)).hasMessageContaining("the source 2 must be one");
-        assertThatThrownBy(() -> two.with(1, -1))
+        assertThatThrownBy(() -> withLimit(two, 1, -1))
                 .hasMessageContaining("member 1")
                 .hasMessageContaining("was -1");
-        assertThatThrownBy(() -> two.with(-3, 1)).hasMessageContaining("was -3");
+        assertThatThrownBy(() -> withLimit(two, -3, 1)).hasMessageContaining("was -3");
         assertThatThrownBy(() -> new ForestSettings(0, 1, 0)).hasMessage("stripes must be 1..64, was 0");
         assertThatThrownBy(() -> new ForestSettings(1, -1, 0)).hasMessageContaining("was -1");
         assertThatThrownBy(() -> new ForestSettings(1, 1, Double.NaN)).hasMessageContaining("was NaN");
@@ -243,5 +243,11 @@ class ForestTest {
             assertThat(at).isNotEqualTo(member);
             assertThat(at).isNotEqualTo(parent);
         }
+    }
+
+    private static ForestRoster withLimit(ForestRoster roster, int member, int childLimit) {
+        TreeMap<Integer, Integer> limits = new TreeMap<>(roster.childLimits());
+        limits.put(member, childLimit);
+        return new ForestRoster(roster.source(), limits);
     }
 }

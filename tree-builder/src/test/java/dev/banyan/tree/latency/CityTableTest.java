@@ -1,5 +1,6 @@
 package dev.banyan.tree.latency;
 
+import static dev.banyan.tree.latency.NamedPoints.rttNanos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -29,9 +30,9 @@ class CityTableTest {
     void roundTripIsLightInFibreWithADetourAndAccess() {
         LatencyMatrix matrix = table.toMatrix();
 
-        assertThat(matrix.rttNanos("London", "New York") / 1e6).isCloseTo(5570 * 2 / 200.0 * 1.4 + 1, within(0.5));
-        assertThat(matrix.rttNanos("New York", "London")).isEqualTo(matrix.rttNanos("London", "New York"));
-        assertThat(matrix.rttNanos("London", "London")).isZero();
+        assertThat(rttNanos(matrix, "London", "New York") / 1e6).isCloseTo(5570 * 2 / 200.0 * 1.4 + 1, within(0.5));
+        assertThat(rttNanos(matrix, "New York", "London")).isEqualTo(rttNanos(matrix, "London", "New York"));
+        assertThat(rttNanos(matrix, "London", "London")).isZero();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.banyan.tree.latency;
 
+import static dev.banyan.tree.latency.NamedPoints.rttNanos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +16,7 @@ class LatencyMatrixTest {
         LatencyMatrix matrix = parse("Paris,New York", "0.0,80.5", "80.5,0.0", "");
 
         assertThat(matrix.names()).containsExactly("Paris", "New York");
-        assertThat(matrix.rttNanos("Paris", "New York")).isEqualTo(80_500_000L);
+        assertThat(rttNanos(matrix, "Paris", "New York")).isEqualTo(80_500_000L);
         assertThat(matrix.rttNanos(1, 0)).isEqualTo(80_500_000L);
         assertThat(matrix.rttNanos(1, 1)).isZero();
         assertThat(matrix.indexOf("Rome")).isEmpty();
@@ -35,8 +36,8 @@ class LatencyMatrixTest {
     void fillsAGapByTheShortestDetour() {
         LatencyMatrix matrix = parse("a,b,c,d", ",,5,50", ",,7,1", "5,7,,", "50,1,,");
 
-        assertThat(matrix.rttNanos("a", "b")).isEqualTo(12 * MILLI);
-        assertThat(matrix.rttNanos("c", "d")).isEqualTo(8 * MILLI);
+        assertThat(rttNanos(matrix, "a", "b")).isEqualTo(12 * MILLI);
+        assertThat(rttNanos(matrix, "c", "d")).isEqualTo(8 * MILLI);
     }
 
     @Test
@@ -51,13 +52,12 @@ class LatencyMatrixTest {
     void fillsAGapWithoutADetourByTheMedian() {
         LatencyMatrix matrix = parse("a,b,c,d", "0,10,30,", "10,0,20,", "30,20,0,", ",,,0");
 
-        assertThat(matrix.rttNanos("a", "d")).isEqualTo(20 * MILLI);
+        assertThat(rttNanos(matrix, "a", "d")).isEqualTo(20 * MILLI);
     }
 
     @Test
     void saysWhatItLacks() {
-        assertThatThrownBy(() -> parse("a,b", "0,1", "1,0").rttNanos("a", "z"))
-                .hasMessageContaining("no point 'z'; it has 2 points, starting with [a, b]");
+        assertThat(parse("a,b", "0,1", "1,0").indexOf("z")).isEmpty();
         assertThatThrownBy(() -> LatencyMatrix.of(List.of("a", "b"), new long[] {0, -1, -1, 0}))
                 .hasMessage("contains no round-trip times");
         assertThatThrownBy(() -> LatencyMatrix.of(List.of("a", "b"), new long[3]))

@@ -1,5 +1,6 @@
 package dev.banyan.tree.latency;
 
+import static dev.banyan.tree.latency.NamedPoints.rttNanos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +21,7 @@ class TopologyTest {
         IntStream.range(0, cities).forEach(i -> places.add(topology.locationName(i)));
         assertThat(places).hasSize(cities);
         assertThat(topology.rttNanos(0, 1))
-                .isEqualTo(CityTable.builtIn().toMatrix().rttNanos(topology.locationName(0), topology.locationName(1))
+                .isEqualTo(rttNanos(CityTable.builtIn().toMatrix(), topology.locationName(0), topology.locationName(1))
                         / 2
                         * 2);
     }

@@ -1,5 +1,6 @@
 package dev.banyan.tree.table;
 
+import static dev.banyan.tree.latency.NamedPoints.rttNanos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,9 +57,9 @@ class MatrixFileTest {
         for (String end : List.of("\n", "\r\n", "\r")) {
             LatencyMatrix matrix = MatrixFile.parse("m.csv", text.replace("/", end));
             assertThat(matrix.names()).containsExactlyInAnyOrder("Paris", "New York", "Rome");
-            assertThat(matrix.rttNanos("Paris", "New York")).isEqualTo(80_500 * MICRO);
-            assertThat(matrix.rttNanos("Rome", "Paris")).isEqualTo(12_000 * MICRO);
-            assertThat(matrix.rttNanos("New York", "Rome")).isEqualTo(1_100_000 * MICRO);
+            assertThat(rttNanos(matrix, "Paris", "New York")).isEqualTo(80_500 * MICRO);
+            assertThat(rttNanos(matrix, "Rome", "Paris")).isEqualTo(12_000 * MICRO);
+            assertThat(rttNanos(matrix, "New York", "Rome")).isEqualTo(1_100_000 * MICRO);
         }
     }
 
@@ -67,15 +68,15 @@ class MatrixFileTest {
     void readsFilesInTheCodesOfOtherSystems(String charset) throws IOException {
         Path file = directory.resolve("m.csv");
         Files.writeString(file, "\uFEFFZürich;b\r\n0;1,5\r\n1,5;0\r\n", Charset.forName(charset));
-        assertThat(MatrixFile.read(file).rttNanos("Zürich", "b")).isEqualTo(1_500 * MICRO);
+        assertThat(rttNanos(MatrixFile.read(file), "Zürich", "b")).isEqualTo(1_500 * MICRO);
     }
 
     @Test
     void namesMayBeNumbers() {
-        assertThat(MatrixFile.parse("m", "1,2\n0,5\n5,0").rttNanos("1", "2")).isEqualTo(5_000 * MICRO);
-        assertThat(MatrixFile.parse("m", ",1,2\n1,0,5\n2,5,0").rttNanos("1", "2"))
+        assertThat(rttNanos(MatrixFile.parse("m", "1,2\n0,5\n5,0"), "1", "2")).isEqualTo(5_000 * MICRO);
+        assertThat(rttNanos(MatrixFile.parse("m", ",1,2\n1,0,5\n2,5,0"), "1", "2"))
                 .isEqualTo(5_000 * MICRO);
-        assertThat(MatrixFile.parse("m", "10.0.0.1,0,5\n10.0.0.2,5,0").rttNanos("10.0.0.1", "10.0.0.2"))
+        assertThat(rttNanos(MatrixFile.parse("m", "10.0.0.1,0,5\n10.0.0.2,5,0"), "10.0.0.1", "10.0.0.2"))
                 .isEqualTo(5_000 * MICRO);
     }
 
