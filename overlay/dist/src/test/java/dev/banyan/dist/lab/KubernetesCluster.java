@@ -82,6 +82,7 @@ final class KubernetesCluster {
         return Long.parseLong(
                 control.run("""
                 set -eo pipefail; cd "$(mktemp -d)"; cp /bin/busybox .; { %s; } >data
+                export PODMAN_IGNORE_CGROUPSV1_WARNING=1
                 tar c . | podman import -q -c 'ENTRYPOINT ["/busybox","sleep","1000000"]' - %s >/dev/null
                 podman push -q --creds lab:secret %2$s
                 curl -fsS -u lab:secret -H 'Accept: application/vnd.oci.image.manifest.v1+json' https://%s | jq '.layers[0].size'
