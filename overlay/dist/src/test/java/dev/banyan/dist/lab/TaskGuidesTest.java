@@ -204,6 +204,7 @@ class TaskGuidesTest {
             page.run(build, "--pin");
             web1.run("docker image prune -af && docker pull localhost:5000/shop:stable");
             assertThat(web1.run(inspect + "shop:stable")).isEqualTo(id);
+            page.skip("access create", "the lab has no remote port");
         }
     }
 
