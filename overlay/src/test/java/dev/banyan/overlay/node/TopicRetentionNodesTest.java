@@ -70,12 +70,12 @@ class TopicRetentionNodesTest {
         return messages;
     }
 
-    private void publishOnceEach(int publishers, int bytes) {
+    private void publishOnceEach(int publishers, int bytes, Ack ack) {
         for (int done = 0; done < publishers; done += BATCH) {
             List<CompletionStage<Receipt>> receipts = new ArrayList<>();
             for (int i = 0; i < Math.min(BATCH, publishers - done); i++) {
                 Publisher<byte[]> publisher =
-                        topic("a").publisher(PublisherOptions.defaults().withAck(Ack.ALL));
+                        topic("a").publisher(PublisherOptions.defaults().withAck(ack));
                 receipts.add(publisher.publish(new byte[bytes]));
                 publisher.closeAsync();
             }
@@ -100,7 +100,7 @@ class TopicRetentionNodesTest {
     void aBlockingSubscriberGetsTheLargeMessagesOfManyPublishers() {
         AtomicInteger messages = count(SubscribeOptions.latest());
 
-        publishOnceEach(24, 3_900_000);
+        publishOnceEach(24, 3_900_000, Ack.ALL);
 
         await().untilAsserted(() -> assertThat(messages).hasValue(24));
     }
@@ -108,7 +108,7 @@ class TopicRetentionNodesTest {
     @Test
     @Tag("extended")
     void aLateSubscriberGetsThousandsOfClosedStreams() {
-        publishOnceEach(9000, 100);
+        publishOnceEach(9000, 100, Ack.SENT);
 
         AtomicInteger messages = count(SubscribeOptions.earliest());
 
@@ -119,10 +119,10 @@ class TopicRetentionNodesTest {
     @Tag("extended")
     void fiftyThousandPublishersLeaveMemoryAndTheStreamTableLevel() {
         AtomicInteger messages = count(SubscribeOptions.latest());
-        publishOnceEach(15_000, 100);
+        publishOnceEach(15_000, 100, Ack.ALL);
         long before = memoryWhenIdle();
 
-        publishOnceEach(35_000, 100);
+        publishOnceEach(35_000, 100, Ack.ALL);
 
         assertThat(memoryWhenIdle()).isLessThan(before + 4 * MIB);
         await().untilAsserted(() -> assertThat(messages).hasValue(50_000));
