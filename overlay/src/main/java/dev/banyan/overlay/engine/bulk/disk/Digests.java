@@ -117,7 +117,7 @@ public final class Digests {
     public static void requireMatchesKey(String key, MessageDigest... hashers) throws StoreException {
         String expected = digestIn(key);
         List<String> found = Stream.of(hashers)
-                .map(hasher -> expected.split(":")[0] + ":" + HexFormat.of().formatHex(hasher.digest()))
+                .map(hasher -> expected.split(":", 2)[0] + ":" + HexFormat.of().formatHex(hasher.digest()))
                 .toList();
         if (!found.isEmpty() && !found.contains(expected)) {
             throw new StoreException(
