@@ -178,6 +178,10 @@ public final class SigningDirectory {
         return ready.get();
     }
 
+    CompletableFuture<?> received() {
+        return records.received();
+    }
+
     /** Whether some node may reject the unsigned messages of a topic. */
     boolean requiresSignature(String topic) {
         return !records.received().isDone() || isRestrictedSomewhere(topic);
@@ -209,11 +213,9 @@ public final class SigningDirectory {
                 .contains(Sha256.hex(Certificates.encode(certificate)));
     }
 
-    /** Records a certificate with which this node has signed messages that are stored. */
+    /** Records a certificate that has signed stored messages. Before {@link #received}, this could replace a longer record. */
     synchronized void recordCertificate(X509Certificate certificate) {
-        // Until the records are received, the new record could replace a longer record from an earlier machine of the
-        // same name.
-        if (!records.received().isDone() || hasRecorded(self, certificate)) {
+        if (hasRecorded(self, certificate)) {
             return;
         }
         boolean hasRoom = certificates.containsKey(self) || certificates.size() < PUBLISHERS_MAX;

@@ -11,11 +11,13 @@ import dev.banyan.overlay.net.security.MessageSignatures;
 import dev.banyan.overlay.net.security.Proof;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Signs the messages of one local publisher if its topic requires that, and otherwise passes them on at once. Offsets
@@ -210,15 +212,22 @@ final class SigningStream implements OutgoingStream {
     private Proof signContent(byte[] content) {
         String node = stream().publisher().name();
         Proof proof = wiring.signatures().sign(MessageSignatures.Kind.TOPIC, wiring.group(), node, content);
-        if (signingDirectory.isRestrictedSomewhere(stream().topic())
-                && !signingDirectory.hasRecorded(node, proof.signer())) {
+        CompletableFuture<?> received = signingDirectory.received();
+        if ((received.isDone() || lastMessageNumber == 0) && !signingDirectory.hasRecorded(node, proof.signer())) {
+            // The first message may be signed before the records arrive, and may also be the last.
+            var _ = received.thenRun(() -> recordIfStored(proof.signer()));
+        }
+        return proof;
+    }
+
+    private void recordIfStored(X509Certificate certificate) {
+        if (signingDirectory.isRestrictedSomewhere(stream().topic())) {
             var _ = wiring.isStored().apply(stream().topic()).thenAccept(stored -> {
                 if (stored) {
-                    signingDirectory.recordCertificate(proof.signer());
+                    signingDirectory.recordCertificate(certificate);
                 }
             });
         }
-        return proof;
     }
 
     /** Ends the stream, and tells the publisher on the event loop. */
