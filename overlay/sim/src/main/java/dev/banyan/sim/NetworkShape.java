@@ -168,11 +168,6 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
         return new NetworkShape(name, hosts, loss, changes, bytes);
     }
 
-    /** Returns the one-way delay between two different hosts. */
-    public Duration delay(int from, int to) {
-        return hosts.get(from).delay().plus(hosts.get(to).delay());
-    }
-
     /** Returns the indices of the awaited recipients, in ascending order. */
     public List<Integer> awaited() {
         return IntStream.range(0, hosts.size())

@@ -39,7 +39,7 @@ class NetworkShapeTest {
                 Rates rates = shape.hosts().get(host).rates();
                 assertThat(rates.uplinkBitsPerSecond()).isBetween(1_000_000L, 30_000_000L);
                 assertThat(rates.downlinkBitsPerSecond()).isBetween(rates.uplinkBitsPerSecond(), 50_000_000L);
-                assertThat(shape.delay(0, host)).isBetween(Duration.ofMillis(3), Duration.ofMillis(75));
+                assertThat(ShapedTransfer.delay(shape, 0, host)).isBetween(Duration.ofMillis(3), Duration.ofMillis(75));
             });
         }
     }

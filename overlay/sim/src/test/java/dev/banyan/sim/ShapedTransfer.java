@@ -46,7 +46,7 @@ final class ShapedTransfer {
         group = new WorkloadGroup(
                 seed,
                 settings,
-                (a, b) -> shape.delay(a, b).toNanos(),
+                (a, b) -> delay(shape, a, b).toNanos(),
                 SimGroups.nice(settings.nice()),
                 new CodecSizes());
         if (dialableCount < shape.hosts().size()) {
@@ -131,5 +131,10 @@ final class ShapedTransfer {
                 copiesFrom(0),
                 100 * duplicateShare(),
                 linksMax);
+    }
+
+    /** The one-way delay between two different hosts. */
+    static Duration delay(NetworkShape shape, int from, int to) {
+        return shape.hosts().get(from).delay().plus(shape.hosts().get(to).delay());
     }
 }
