@@ -92,7 +92,7 @@ final class OutputDirectory {
 
     /** Returns the size of the file if it exists and has the digest: {@code sha256:HEX}, or {@code git:HEX} for a Git blob. */
     static Optional<Long> sizeIfVerified(Path file, String digest) {
-        if (!Files.isReadable(file)) {
+        if (!Files.isReadable(file) || !digest.matches("(git|sha256):.*")) {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(file)) {
