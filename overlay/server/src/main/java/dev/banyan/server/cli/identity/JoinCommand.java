@@ -179,6 +179,10 @@ public final class JoinCommand extends BaseCommand implements Runnable {
             throws IOException {
         String name = setup.givenName().orElseGet(() -> LocalMachine.defaultNodeName(link.advertisedHost()));
         Declaration declaration = setup.declaration(link);
+        if (setup.hasGivenAddress() && token.issuer().addresses().contains(declaration.linkAddress())) {
+            throw CommandFailedException.usage("--address " + declaration.linkAddress()
+                    + " belongs to the issuer; give an address or port of the new node");
+        }
         try {
             setup.identity().join(token, route, name, declaration, remainingTimeout, console::notice);
         } catch (EnrolException e) {

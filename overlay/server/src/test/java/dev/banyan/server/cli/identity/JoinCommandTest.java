@@ -138,6 +138,18 @@ class JoinCommandTest {
     }
 
     @Test
+    void theIssuersOwnAddressIsRefusedWithoutUsingTheToken() throws IOException {
+        String token = cluster.token();
+        String address = JoinToken.parse(token).issuer().addresses().getFirst();
+
+        TokenCluster.Run join = cluster.joinIn("twin", token, "--address", address);
+
+        assertThat(join.err()).contains("--address " + address + " belongs to the issuer");
+        assertThat(cluster.identity("twin").hasCertificate()).isFalse();
+        assertThat(uses(token)).isZero();
+    }
+
+    @Test
     void aNewIdentityUpdatesTheConfigurationOfTheFormerOne() throws IOException {
         cluster.join(cluster.token(), "former").succeeds();
         Files.move(cluster.identity("former").path(), directory.resolve("former-identity"));
