@@ -340,7 +340,8 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
     private void notePinned(String name, PinReport.Added pin) {
         if (!pin.members().isEmpty()) {
             int percent = Collections.max(pin.members().values());
-            console.notice("pinned on " + Format.count(pin.members().size(), "member", "members")
+            console.notice("pinned on "
+                    + Format.names(pin.members().keySet().stream().sorted().toList())
                     + " until 'banyan pin remove "
                     + ShellWord.of(name) + node.asArguments() + "'"
                     + (percent < WARNING_PERCENT

@@ -185,7 +185,7 @@ class PinTest {
                                 "--platform",
                                 "linux/arm64/v8")
                         .err())
-                .contains("left out linux/s390x;", "pinned on 1 member", "60% of a cache");
+                .contains("left out linux/s390x;", "pinned on b until", "60% of a cache");
         for (String name : List.of("other-1", "other-2")) {
             run(ExitCode.OK, "preload", file(name), "--no-pin");
         }
