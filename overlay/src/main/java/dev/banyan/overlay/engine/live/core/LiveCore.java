@@ -400,11 +400,6 @@ public final class LiveCore {
                 counters.upstreamChanges);
     }
 
-    /** Whether this node has no path to the root, or the root still expects a disconnected member to return. */
-    public boolean isTreeIncomplete() {
-        return state.treeIncomplete;
-    }
-
     /** Returns the name from the last {@link #olderMemberChanged}. */
     public Optional<String> olderMember() {
         return state.olderMember;

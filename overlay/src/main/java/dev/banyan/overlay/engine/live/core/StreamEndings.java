@@ -452,10 +452,6 @@ final class StreamEndings {
         }
     }
 
-    boolean isArchived(StreamId id) {
-        return state.archive.get(id) != null;
-    }
-
     /** Answers the announcement of a stream that has ended permanently. */
     void answerEndedAnnouncement(PeerLink link, LiveFrame.StreamAnnounced announced) {
         StreamId id = announced.stream();

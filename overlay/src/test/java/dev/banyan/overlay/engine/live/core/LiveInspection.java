@@ -71,6 +71,6 @@ public record LiveInspection(LiveCore core) {
 
     /** Whether the stream has ended and is in this node's archive. */
     public boolean isArchived(StreamId id) {
-        return core.endings.isArchived(id);
+        return core.state.archive.get(id) != null;
     }
 }

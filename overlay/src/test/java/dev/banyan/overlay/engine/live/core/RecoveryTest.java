@@ -106,13 +106,13 @@ class RecoveryTest extends OneNode {
         core.rootChanged(++now, true);
         opensAChild(LINK, FAR);
         reports(LINK, under(ME, FAR, 1));
-        assertThat(core.isTreeIncomplete()).isFalse();
+        assertThat(core.state.treeIncomplete).isFalse();
 
         core.linkClosed(++now, LINK, exited);
         now += 30 * SECOND;
         core.tick(now);
 
-        assertThat(core.isTreeIncomplete()).isEqualTo(!exited);
+        assertThat(core.state.treeIncomplete).isEqualTo(!exited);
     }
 
     /** As root, this node gives up on a member that was cut off, and then joins another tree. */
