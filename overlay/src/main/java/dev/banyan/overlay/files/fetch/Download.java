@@ -79,7 +79,9 @@ final class Download {
         } catch (OriginException e) {
             fail(writer, e.isOutage() ? DownloadFailure.OUTAGE : DownloadFailure.REJECTED, e);
         } catch (StoreException e) {
-            fail(writer, writer.hasDigestMismatch() ? mismatchFailure : DownloadFailure.CACHE, e);
+            DownloadFailure failure = writer.hasDigestMismatch() ? mismatchFailure : DownloadFailure.CACHE;
+            String culprit = failure == DownloadFailure.WRONG_CONTENT ? "; the origin sent wrong content" : "";
+            fail(writer, failure, new IOException(e.getMessage() + culprit, e));
         } catch (IOException e) {
             fail(writer, DownloadFailure.OUTAGE, e);
         } catch (RuntimeException e) {

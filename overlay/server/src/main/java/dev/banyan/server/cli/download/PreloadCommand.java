@@ -311,11 +311,15 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
         String name = request.name();
         StorageClient storage = node.client().storage();
         Optional<PinReport.Added> pin = storage.pin(request);
-        pin.ifPresentOrElse(
-                added -> notePinned(name, added),
-                () -> console.notice("not pinned: the node runs an earlier release; upgrade or restart it"));
-        transfers.run();
+        String until = " until 'banyan pin remove " + ShellWord.of(name) + node.asArguments() + "'";
+        try {
+            transfers.run();
+        } catch (CommandFailedException e) {
+            pin.ifPresent(_ -> console.notice("the pin is incomplete, and keeps its space" + until));
+            throw e;
+        }
         if (pin.isEmpty()) {
+            console.notice("not pinned: the node runs an earlier release; upgrade or restart it");
             return;
         }
         List<String> incompleteMembers = new ArrayList<>(pin.get().unreported());
@@ -335,15 +339,14 @@ public final class PreloadCommand extends AdminCommand implements Runnable {
                     + (incompleteMembers.isEmpty() ? "" : " on " + Format.names(incompleteMembers))
                     + "; repeat the command");
         }
+        notePinned(pin.get(), until);
     }
 
-    private void notePinned(String name, PinReport.Added pin) {
+    private void notePinned(PinReport.Added pin, String until) {
         if (!pin.members().isEmpty()) {
             int percent = Collections.max(pin.members().values());
             console.notice("pinned on "
-                    + Format.names(pin.members().keySet().stream().sorted().toList())
-                    + " until 'banyan pin remove "
-                    + ShellWord.of(name) + node.asArguments() + "'"
+                    + Format.names(pin.members().keySet().stream().sorted().toList()) + until
                     + (percent < WARNING_PERCENT
                             ? ""
                             : "; pins take up to " + percent + "% of a cache, and other downloads share the rest"));

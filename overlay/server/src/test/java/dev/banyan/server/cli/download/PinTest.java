@@ -249,6 +249,16 @@ class PinTest {
     }
 
     @Test
+    void aFailedFirstPreloadReportsItsPinAsIncomplete() {
+        String digest = "sha256:" + Sha256.hex("other content");
+
+        assertThat(run(ExitCode.FAILED, "preload", file("wrong"), "--digest", digest, "--pin", "wrong")
+                        .err())
+                .contains("the pin is incomplete", "banyan pin remove wrong", "the origin sent wrong content")
+                .doesNotContain("pinned on");
+    }
+
+    @Test
     void theEarlierImageStaysPinnedUntilItsSuccessorHasArrived() {
         image("e", "daily");
         run(ExitCode.OK, "preload", registry + "/app:daily");
