@@ -297,11 +297,9 @@ public final class FetchCore {
             return effects.take();
         }
         if (failure == DownloadFailure.WRONG_CONTENT) {
-            rejections.add(
-                    keyOf(header),
-                    Optional.ofNullable(entry.originUrl),
-                    new Rejection(reason, Fallback.NONE),
-                    nowNanos);
+            String advice = "; the origin is not asked again for " + Rejections.DEFAULT_TTL.toSeconds() + "s";
+            Rejection rejection = new Rejection(reason + advice, Fallback.NONE);
+            rejections.add(keyOf(header), Optional.ofNullable(entry.originUrl), rejection, nowNanos);
         }
         Fallback fallback = switch (failure) {
             case WRONG_CONTENT, WRONG_AFTER_RESUMING -> Fallback.RETRY_ONCE;

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** A negative cache of recent failures, by cache key. Clients retry a broken response, and each retry would otherwise repeat the failed download. */
 final class Rejections {
-    private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
+    static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
     private static final int COUNT_MAX = 100;
 
     /** @param origin the only URL to which the rejection applies; empty for all */

@@ -96,7 +96,8 @@ class FetchCoreTest {
     @Test
     void wrongContentIsRejectedForAWhileButOnlyFromTheSameUrl() {
         core.onDownloadFailed(0, downloading(), DownloadFailure.WRONG_CONTENT, "wrong");
-        assertThat(core.findRejection(SECOND, REQUEST)).contains(new FetchCore.Rejection("wrong", Fallback.NONE));
+        assertThat(core.findRejection(SECOND, REQUEST))
+                .contains(new FetchCore.Rejection("wrong; the origin is not asked again for 10s", Fallback.NONE));
         assertThat(core.findRejection(SECOND, new FetchRequest(KEY, 100, "other url", FetchRequest.Mode.DOWNLOAD)))
                 .isEmpty();
         assertThat(core.findRejection(10 * SECOND, REQUEST)).isEmpty();
