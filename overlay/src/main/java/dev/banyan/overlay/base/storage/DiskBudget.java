@@ -244,14 +244,15 @@ public final class DiskBudget {
         }
     }
 
-    /** The message is short, because a member's transfer result carries at most 200 characters. */
+    /** A claim grows as its content arrives. The message is short, because a member's transfer result carries at most 200 characters. */
     private NoSpaceException diskFullError(SpaceClaim claim, long bytes, Predicate<SpaceClaim> countedClaims) {
         FileSystemSpace space = FileSystemSpace.of(claim.directory);
         long reserveBytes = settings.reserveOf(space.sizeBytes());
-        return new NoSpaceException("disk full: " + claim.contentName + " needs " + formatSize(bytes) + ", but "
-                + formatSize(Math.max(0, spareBytes(space, countedClaims))) + " are available"
-                + (reserveBytes == 0 ? "" : " (reserve " + formatSize(reserveBytes) + ")")
-                + usage(itemsOn(space.id()).toList()));
+        return new NoSpaceException(
+                "disk full: " + claim.contentName + " needs at least " + formatSize(bytes) + ", but "
+                        + formatSize(Math.max(0, spareBytes(space, countedClaims))) + " are available"
+                        + (reserveBytes == 0 ? "" : " (reserve " + formatSize(reserveBytes) + ")")
+                        + usage(itemsOn(space.id()).toList()));
     }
 
     private NoSpaceException overLimitError(String name, long bytes, List<StoredItem> content) {

@@ -78,7 +78,8 @@ class DiskBudgetTest {
         assertThatThrownBy(() -> budget(1L << 60, 0)
                         .claim(directory.resolve("new"), "small")
                         .resize(1))
-                .hasMessageContainingAll("disk full: small needs 1 bytes", "reserve 1.2 EB", "Banyan uses 2.1 MB");
+                .hasMessageContainingAll(
+                        "disk full: small needs at least 1 bytes", "reserve 1.2 EB", "Banyan uses 2.1 MB");
         assertThat(cached).exists();
     }
 

@@ -76,8 +76,7 @@ public final class StoreException extends IOException {
         if (FullDiskText.indicatesFullDisk(text)) {
             return new StoreException(
                     Kind.DISK_FULL,
-                    "disk full: cannot " + action + " " + path + " (" + text
-                            + "); free some space or inodes, or choose another receive directory",
+                    "disk full: cannot " + action + " " + path + " (" + text + "); free some space or inodes",
                     fault);
         }
         return new StoreException(

@@ -361,7 +361,7 @@ class IncomingFileTest {
 
     @Test
     void aFileLargerThanTheFreeSpaceIsRefusedBeforeTheFirstByte() throws IOException {
-        assertFails(Kind.DISK_FULL, () -> open("a", Long.MAX_VALUE)).hasMessageContaining("needs 9.2 EB");
+        assertFails(Kind.DISK_FULL, () -> open("a", Long.MAX_VALUE)).hasMessageContaining("needs at least 9.2 EB");
         assertThat(names()).isEmpty();
     }
 
