@@ -65,7 +65,7 @@ final class MemberCountWait {
                     : new OverlayException(
                             Reason.TIMEOUT,
                             "timed out after " + Durations.format(atMost) + ": " + found
-                                    + "; check the logs of the missing nodes");
+                                    + "; check the seeds, and the logs of the missing nodes");
         });
     }
 
