@@ -212,7 +212,7 @@ public final class SimLive {
                         subscribe.number(),
                         new SubscribingApp(new SimSubscriber(subscribe.number(), subscribe.topic(), boundaries)));
                 runInput((core, now) -> core.subscribed(
-                        now, subscribe.number(), subscribe.topic(), subscribe.start(), subscribe.policy()));
+                        now, subscribe.number(), subscribe.topic(), subscribe.start(), subscribe.policy(), _ -> false));
                 runInput((core, now) -> core.creditGranted(now, subscribe.number(), SimSubscriber.AHEAD_BYTES));
             }
             case Command.Unsubscribe unsubscribe -> {

@@ -280,15 +280,9 @@ public final class LiveCore {
 
     // ---- subscriptions
 
-    /** Subscribes to a topic, or to a wildcard pattern given by its {@link TopicFilter#key}. */
-    public List<LiveEffect> subscribed(
-            long nowNanos, long subscription, String topic, StartAt start, SlowPolicy policy) {
-        return subscribed(nowNanos, subscription, topic, start, policy, _ -> false);
-    }
-
     /**
-     * Subscribes an application that will reject the messages of the streams selected by {@code rejectsStream}. The
-     * acknowledgements of those streams list this member as demoted.
+     * Subscribes to a topic, or to a wildcard pattern given by its {@link TopicFilter#key}. The application will reject
+     * the messages of the streams that {@code rejectsStream} selects; their acknowledgements list this member as demoted.
      */
     public List<LiveEffect> subscribed(
             long nowNanos,

@@ -11,7 +11,7 @@ class LateSubscriberTest extends OneNode {
     private static final long LATE = SUBSCRIPTION + 1;
 
     private List<Long> firstOf(StartAt start) {
-        List<LiveEffect> effects = core.subscribed(++now, LATE, TOPIC, start, SlowPolicy.DEMOTE);
+        List<LiveEffect> effects = core.subscribed(++now, LATE, TOPIC, start, SlowPolicy.DEMOTE, _ -> false);
         return only(LiveEffect.StreamStarted.class, effects).stream()
                 .map(LiveEffect.StreamStarted::fromNumber)
                 .toList();

@@ -17,7 +17,8 @@ class LimitsTest extends LinkedCores {
 
     private void subscribe(Node node, int count, IntFunction<String> topic) {
         for (int i = 0; i < count; i++) {
-            node.apply(node.core.subscribed(++now, ++numbers, topic.apply(i), StartAt.EARLIEST, SlowPolicy.DEMOTE));
+            node.apply(node.core.subscribed(
+                    ++now, ++numbers, topic.apply(i), StartAt.EARLIEST, SlowPolicy.DEMOTE, _ -> false));
         }
     }
 

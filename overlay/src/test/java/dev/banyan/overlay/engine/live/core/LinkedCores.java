@@ -54,7 +54,7 @@ abstract class LinkedCores {
         }
 
         Node subscribes(String topic) {
-            apply(core.subscribed(++now, OneNode.SUBSCRIPTION, topic, StartAt.LATEST, SlowPolicy.BLOCK));
+            apply(core.subscribed(++now, OneNode.SUBSCRIPTION, topic, StartAt.LATEST, SlowPolicy.BLOCK, _ -> false));
             apply(core.creditGranted(++now, OneNode.SUBSCRIPTION, 1 << 20));
             run(1);
             return this;

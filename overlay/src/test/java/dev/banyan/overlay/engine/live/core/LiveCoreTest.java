@@ -304,12 +304,12 @@ class LiveCoreTest extends OneNode {
     @Test
     void wishesAnewForATopicThatIsWantedAgainBeforeTheWishWasTakenBack() {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
-        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE);
+        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE, _ -> false);
         now += SECOND;
         core.tick(++now);
         says(new LiveFrame.TopicSynced(TOPIC));
         core.unsubscribed(++now, SUBSCRIPTION);
-        core.subscribed(++now, SUBSCRIPTION + 1, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE);
+        core.subscribed(++now, SUBSCRIPTION + 1, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE, _ -> false);
         now += SECOND;
         assertThat(audiencesIn(core.tick(++now)))
                 .containsExactly(new SubscriberCount(TOPIC, 0, false), new SubscriberCount(TOPIC, 1, false));
@@ -320,7 +320,7 @@ class LiveCoreTest extends OneNode {
     @Test
     void answersAWishForATopicForWhichItHasNoRoom() {
         core = withSettings("banyan.live.topic-limit = 1");
-        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE);
+        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE, _ -> false);
         opensAChild(LINK, PEER);
         assertThat(only(LiveFrame.TopicSynced.class, reports(LINK, new SubscriberCount("another", 1, false))))
                 .containsExactly(new LiveFrame.TopicSynced("another"));

@@ -135,7 +135,7 @@ class MovingSubscriberTest extends OneNode {
 
     @Test
     void aRootThatItsFormerParentStillReportsIsCountedOnce() {
-        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE);
+        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE, _ -> false);
         core.creditGranted(++now, SUBSCRIPTION, 1 << 20);
         publishesAsRoot();
         acknowledges(LINK, PEER, ME, 1);

@@ -69,7 +69,7 @@ abstract class OneNode {
     /** A subscriber here, a parent that has told a stream. */
     List<LiveEffect> following() {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
-        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE);
+        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.EARLIEST, SlowPolicy.DEMOTE, _ -> false);
         core.creditGranted(++now, SUBSCRIPTION, 1 << 20);
         return says(new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, StreamPosition.START, 0, 0, true));
     }

@@ -17,7 +17,7 @@ class PatternsTest extends OneNode {
 
     private List<LiveEffect> subscribes(long number, String key) {
         now += SECOND;
-        return core.subscribed(now, number, key, StartAt.LATEST, SlowPolicy.DEMOTE);
+        return core.subscribed(now, number, key, StartAt.LATEST, SlowPolicy.DEMOTE, _ -> false);
     }
 
     private List<LiveEffect> announces(int link, int alias, StreamId stream) {

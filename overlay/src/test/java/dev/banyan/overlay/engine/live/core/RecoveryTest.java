@@ -39,7 +39,7 @@ class RecoveryTest extends OneNode {
 
     private void subscribed() {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
-        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.BLOCK);
+        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.BLOCK, _ -> false);
         core.creditGranted(++now, SUBSCRIPTION, 1 << 20);
         says(LINK, coverage(PEER));
         says(new LiveFrame.TopicSynced(TOPIC));
@@ -146,7 +146,7 @@ class RecoveryTest extends OneNode {
 
         core = withSettings("");
         core.rootChanged(++now, true);
-        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.BLOCK);
+        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.BLOCK, _ -> false);
         core.creditGranted(++now, SUBSCRIPTION, 1 << 20);
         now += rootSeconds * SECOND;
         opensAChild(LINK, PEER);

@@ -47,7 +47,7 @@ class RefusedMemberTest extends LinkedCores {
     void isNamedWhenThereAreTooManyRefusalsToReportByTopic() {
         Node busy = node("busy").joins(relay);
         for (int i = 1; i <= 1024; i++) {
-            busy.apply(busy.core.subscribed(++now, i, "topic" + i, StartAt.LATEST, SlowPolicy.BLOCK));
+            busy.apply(busy.core.subscribed(++now, i, "topic" + i, StartAt.LATEST, SlowPolicy.BLOCK, _ -> false));
         }
         Node late = node("late").joins(relay);
         late.subscribes("last");

@@ -24,7 +24,7 @@ class SlowSubscriberTest extends OneNode {
     /** The root of a group publishes as fast as it may; its own subscription has taken a little. */
     private List<LiveEffect> publishesForAMinute() {
         core.rootChanged(++now, true);
-        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
+        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE, _ -> false);
         core.creditGranted(++now, SUBSCRIPTION, TAKEN);
         core.publisherOpened(++now, OWN);
         return publishesFor(60);
@@ -155,7 +155,7 @@ class SlowSubscriberTest extends OneNode {
     @Test
     void isNamedToPublishersThatWaitForAReceipt() {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
-        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
+        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE, _ -> false);
         says(new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, StreamPosition.START, 0, 0, true));
         for (long room = room(STREAM); room > end.offset(); room = room(STREAM)) {
             sends(1, end.offset(), (int) (room - end.offset()));
