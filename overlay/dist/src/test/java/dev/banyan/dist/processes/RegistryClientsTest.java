@@ -229,6 +229,8 @@ class RegistryClientsTest {
     }
 
     private static void assertPatched(String image) throws IOException {
+        // A push ends before the member has stored the image.
+        await().untilAsserted(() -> banyan("image", "status", image));
         JsonNode status = json("image", "status", image, "--json");
         long savedBytes = status.at("/savings/patchBytes").asLong()
                 + status.at("/savings/reuseBytes").asLong();
