@@ -149,7 +149,7 @@ class DurableTopicProcessTest {
         Path output = directory.resolve("messages");
         Process subscriber = start(
                 "n5",
-                "subscribe orders.eu --durable billing --from earliest --json",
+                "subscribe orders.eu --durable billing --from earliest --allow-gaps --json",
                 directory.resolve("input"),
                 output);
         await("the end of the replay")
@@ -166,6 +166,9 @@ class DurableTopicProcessTest {
                 Long previous = numbers.put(line.get("publisher").asText(), number);
                 assertThat(number).isGreaterThan(previous == null ? 0 : previous);
                 values.add(line.get("value").asText().replace(PADDING, ""));
+            } else if (line.path("type").asText().equals(TopicLine.GAP)) {
+                // The erased store causes a notice, because the other one has not run without interruption.
+                assertThat(line.path("cause").asText()).as(text).isEqualTo(TopicLine.INTERRUPTED);
             }
         }
         return values;
