@@ -206,7 +206,8 @@ class LoadBalancedDeploymentTest {
             assertThat(responses).containsOnlyKeys("first", "good");
             System.out.println("with waves: " + responses);
 
-            assertThat(fleet.deploy(build("control", 200), "--min-healthy 0s").exitCode())
+            assertThat(fleet.deploy(build("control", 200), "--canary 0 --batch 100% --min-healthy 0s")
+                            .exitCode())
                     .isZero();
             assertThat(responses).containsKey("failed");
             System.out.println("after the control run: " + responses);
