@@ -60,6 +60,8 @@ class RpmInstallationTest {
         try (Lab lab = new Lab(directory)) {
             buildPackages(lab);
             Machine first = lab.boot("first", "rpm");
+            // Debian's rpm runs scriptlets without the loopback network, which the class cache needs.
+            first.run("rm -f /usr/lib/rpm/macros.d/macros.transaction_unshare");
             assertThat(first.attempt("rpm -i /share/this.rpm").text()).contains("jre-25-headless", "is needed by");
             first.run("rpm -i /share/system-1-*.rpm");
             assertThat(first.run("rpm -i /share/this.rpm"))
