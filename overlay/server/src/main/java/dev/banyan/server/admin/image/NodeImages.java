@@ -83,7 +83,7 @@ public final class NodeImages {
         try (archive;
                 SpaceClaim diskClaim = budget.claim(directory, "the upload")) {
             // On a full disk, this makes room for the directory, or fails with advice.
-            diskClaim.beforeWrite(1);
+            diskClaim.resize(1);
             ArchiveFiles files =
                     ArchiveFiles.read(archive, Files.createDirectories(directory), unpackedBytesMax, diskClaim);
             ImageArchive images = ImageArchive.of(files, directory, request.image(), request.tags(), addresses);
