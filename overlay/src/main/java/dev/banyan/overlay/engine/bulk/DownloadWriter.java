@@ -61,7 +61,7 @@ public final class DownloadWriter {
         this.verifiedFile = file.verifyingView(index -> chunkDigests[index]);
     }
 
-    /** Whether the content's digest differs from its cache key, in which case the copy has been discarded. */
+    /** Whether the content's digest differs from its cache key, in which case the copy is not kept. */
     public boolean hasDigestMismatch() {
         return hasDigestMismatch;
     }
@@ -174,7 +174,7 @@ public final class DownloadWriter {
             Digests.requireMatchesKey(cacheKey(), contentHashers);
         } catch (StoreException e) {
             hasDigestMismatch = true;
-            file.discardCopy();
+            file.markInvalid();
             throw e;
         }
     }

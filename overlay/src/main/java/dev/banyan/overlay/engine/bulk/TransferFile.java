@@ -89,6 +89,7 @@ final class TransferFile {
     private @Nullable IncomingFile copy;
     private @Nullable StoreException failure;
     private boolean closed;
+    private boolean isInvalid;
 
     private TransferFile(
             TransferHeader header,
@@ -520,11 +521,9 @@ final class TransferFile {
         }
     }
 
-    /** Discards an invalid copy, so that no later transfer resumes it. */
-    synchronized void discardCopy() throws StoreException {
-        if (copy != null) {
-            copy.discard();
-        }
+    /** Has the copy removed when it is closed. Until then it stays readable, so that no failed read hides the cause. */
+    synchronized void markInvalid() {
+        isInvalid = true;
     }
 
     /** Closes the file, and removes an unfinished copy. Idempotent. */
@@ -538,9 +537,9 @@ final class TransferFile {
         }
     }
 
-    /** As {@link #close}, but keeps an unfinished copy for resumption, if partial copies are kept at all. */
+    /** As {@link #close}, but keeps a valid unfinished copy for resumption, if partial copies are kept at all. */
     synchronized void closeKeepingPartialCopy() throws StoreException {
-        if (copy != null && !closed) {
+        if (copy != null && !closed && !isInvalid) {
             copy.closeForResumption();
         }
         close();

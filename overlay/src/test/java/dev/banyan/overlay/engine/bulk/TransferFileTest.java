@@ -61,6 +61,16 @@ class TransferFileTest {
     private TransferFile source;
     private TransferFile copy;
 
+    private static TransferFile.Storage storage(Path directory, Duration retention) {
+        return new TransferFile.Storage(
+                directory,
+                new PartialCopyCleaner(retention, () -> Instant.EPOCH),
+                new NoDirectories(),
+                FileOpener.SYSTEM,
+                DiskBudget.withoutLimits(),
+                CommitGuard.ALWAYS);
+    }
+
     @BeforeEach
     void copyEveryChunk() throws IOException {
         byte[] content = new byte[FILE_BYTES];
@@ -72,16 +82,7 @@ class TransferFileTest {
                     page,
                     pages.encodeFromFingerprints(page, new PageHasher(header, source, page).hashRemainingChunks()));
         }
-        copy = TransferFile.copy(
-                header,
-                new TransferFile.Storage(
-                        Files.createDirectory(root.resolve("in")),
-                        new PartialCopyCleaner(Duration.ZERO, () -> Instant.MIN),
-                        new NoDirectories(),
-                        FileOpener.SYSTEM,
-                        DiskBudget.withoutLimits(),
-                        CommitGuard.ALWAYS),
-                allocator);
+        copy = TransferFile.copy(header, storage(Files.createDirectory(root.resolve("in")), Duration.ZERO), allocator);
         for (int index = header.chunkCount() - 1; index >= 0; index--) {
             ByteBuf frame = source.read(index);
             assertThat(pages.verifierOf(index).matches(frame)).isTrue();
@@ -128,6 +129,20 @@ class TransferFileTest {
     }
 
     @Test
+    void anInvalidCopyStaysReadableAndIsNotKeptForResumption() throws IOException {
+        Path directory = Files.createDirectory(root.resolve("resumable"));
+        TransferFile invalid = TransferFile.forDownload(header, storage(directory, Duration.ofDays(1)), allocator);
+        byte[] page = new byte[header.pageBytes(0)];
+        invalid.storeContent(0, Unpooled.wrappedBuffer(new byte[CHUNK_BYTES]), () -> page);
+
+        invalid.markInvalid();
+
+        assertThat(invalid.read(0).release()).isTrue();
+        invalid.closeKeepingPartialCopy();
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
     void aClosedCopyTakesNothing() throws IOException {
         copy.close();
         assertThatThrownBy(() -> copy.store(
@@ -140,15 +155,7 @@ class TransferFileTest {
     @Test
     void aChunkThatWasWrittenWithoutAChecksumIsReadBackToo() throws IOException {
         TransferFile direct = TransferFile.copy(
-                header,
-                new TransferFile.Storage(
-                        Files.createDirectory(root.resolve("direct")),
-                        new PartialCopyCleaner(Duration.ZERO, () -> Instant.MIN),
-                        new NoDirectories(),
-                        FileOpener.SYSTEM,
-                        DiskBudget.withoutLimits(),
-                        CommitGuard.ALWAYS),
-                allocator);
+                header, storage(Files.createDirectory(root.resolve("direct")), Duration.ZERO), allocator);
         direct.open().write(0, Unpooled.wrappedBuffer(Files.readAllBytes(original)));
         direct.verifyCopy(pages);
 
@@ -178,16 +185,7 @@ class TransferFileTest {
         digests.hold(0, digests.encodeFromFingerprints(0, new PageHasher(large, from, 0).hashRemainingChunks()));
         from.close();
         Path directory = Files.createDirectory(root.resolve("large"));
-        TransferFile to = TransferFile.copy(
-                large,
-                new TransferFile.Storage(
-                        directory,
-                        new PartialCopyCleaner(Duration.ZERO, () -> Instant.MIN),
-                        new NoDirectories(),
-                        FileOpener.SYSTEM,
-                        DiskBudget.withoutLimits(),
-                        CommitGuard.ALWAYS),
-                allocator);
+        TransferFile to = TransferFile.copy(large, storage(directory, Duration.ZERO), allocator);
         ByteBuf chunk = Unpooled.wrappedBuffer(new byte[chunkBytes]);
         to.storeContent(18, chunk, () -> digests.digests(0));
         try (Stream<Path> files = Files.list(directory)) {
