@@ -54,15 +54,13 @@ record DurablePhase(Fleet fleet) {
                         findings.addLine(Format.bytes(findings.putCount("residentBytes", bytes)) + " resident"));
     }
 
-    /** Waits until all nodes know the topic's stores, as subscribing requires. A complete tree does not imply that. */
+    /** Waits until all nodes know a store of the topic, as subscribing requires. A complete tree does not imply that. */
     private void awaitStores() {
-        List<String> stores = fleet.layout().stores();
-        fleet.await("all nodes to know the stores", _ -> {
-            List<String> lacking =
-                    fleet.askAll("cores", member -> member.node.names().containsAll(stores)).entrySet().stream()
-                            .filter(node -> !node.getValue())
-                            .map(Map.Entry::getKey)
-                            .toList();
+        fleet.await("all nodes to know a store", _ -> {
+            List<String> lacking = fleet.askAll("cores", member -> member.node.knowsStore()).entrySet().stream()
+                    .filter(node -> !node.getValue())
+                    .map(Map.Entry::getKey)
+                    .toList();
             return lacking.isEmpty()
                     ? Optional.empty()
                     : Optional.of(lacking.size() + " do not" + Snapshot.namesClause("missing", lacking));

@@ -168,6 +168,11 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     }
 
     @Override
+    public boolean knowsStore() {
+        return !member().durableTopics().storedPatterns().isEmpty();
+    }
+
+    @Override
     public List<String> surveyedNames() {
         return awaitWithoutTimeout(member().survey()).members().stream()
                 .map(TreeSurvey.Member::name)

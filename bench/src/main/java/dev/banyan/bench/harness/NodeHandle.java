@@ -74,6 +74,9 @@ public interface NodeHandle {
     /** Returns the names of the members, if possible without contacting the members. */
     List<String> names();
 
+    /** Whether the node knows a member that stores durable topics. */
+    boolean knowsStore();
+
     /** Sends a survey (a status request) to all members, and returns the names of those that responded. */
     List<String> surveyedNames();
 

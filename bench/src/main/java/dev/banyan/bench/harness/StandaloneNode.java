@@ -115,6 +115,11 @@ public final class StandaloneNode implements NodeHandle {
     }
 
     @Override
+    public boolean knowsStore() {
+        return !cliClient().durableTopics().stores().isEmpty();
+    }
+
+    @Override
     public List<String> surveyedNames() {
         return cliClient().tree().nodes().stream().map(TreeReport.Node::name).toList();
     }
