@@ -87,7 +87,7 @@ class SignedReportsTest {
                     Tampering.altered(real, as(Report.State.OTHER, real)),
                     earlier.get(),
                     Tampering.unsigned(CANARY, as(Report.State.CURRENT, real)),
-                    new Answer(CANARY, Optional.empty()),
+                    new Answer(CANARY, Optional.empty(), Optional.empty()),
                     real);
         });
 

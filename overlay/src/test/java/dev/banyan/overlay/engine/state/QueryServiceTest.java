@@ -69,7 +69,7 @@ class QueryServiceTest {
                     part.id(),
                     part.to().stream()
                             .filter(name -> !name.equals(recipients.get(500)))
-                            .map(name -> new StateMessage.Answer(name, Optional.of(part.question())))
+                            .map(name -> new StateMessage.Answer(name, Optional.of(part.question()), Optional.empty()))
                             .toList(),
                     true);
         }

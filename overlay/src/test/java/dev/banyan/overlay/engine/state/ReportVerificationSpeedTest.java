@@ -38,7 +38,7 @@ class ReportVerificationSpeedTest {
                     survey, QueryService.DEPLOYMENT_REPORT_TOPIC, new Value(new byte[100]), 8000, List.of());
             List<StateMessage.Answer> reports = members.stream()
                     .map(member -> new StateMessage.Answer(
-                            member.self(), Optional.of(member.encodeEnvelope(query, report, false))))
+                            member.self(), Optional.of(member.encodeEnvelope(query, report, false)), Optional.empty()))
                     .toList();
 
             long startNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();

@@ -69,7 +69,7 @@ class SignedResponsesTest {
         start(place);
         Map<String, BiFunction<Asked, Answer, Answer>> attacks = signedAttacks();
         attacks.put("stripped", (query, real) -> Tampering.unsigned("b", LIE));
-        attacks.put("no responder", (query, real) -> new Answer("b", Optional.empty()));
+        attacks.put("no responder", (query, real) -> new Answer("b", Optional.empty(), Optional.empty()));
         attacks.put("failure", (query, real) -> new Answer("b", Optional.empty(), Optional.of("lie")));
 
         attacks.forEach(this::assertRejected);

@@ -38,7 +38,8 @@ class StateSchemaTest {
                         true),
                 new StateMessage.Taken(),
                 new StateMessage.Asked(1, "disk", new Value(new byte[] {1}), 1000, List.of("a")),
-                new StateMessage.Answers(1, 2, List.of(new StateMessage.Answer("a", Optional.empty())), true));
+                new StateMessage.Answers(
+                        1, 2, List.of(new StateMessage.Answer("a", Optional.empty(), Optional.empty())), true));
     }
 
     @ParameterizedTest
@@ -52,8 +53,8 @@ class StateSchemaTest {
         byte[] older = new CBORMapper()
                 .writeValueAsBytes(List.of("V.Answers", List.of(1, 2, List.of(Arrays.asList("a", null)), true)));
         assertThat(CODEC.decode(older))
-                .isEqualTo(
-                        new StateMessage.Answers(1, 2, List.of(new StateMessage.Answer("a", Optional.empty())), true));
+                .isEqualTo(new StateMessage.Answers(
+                        1, 2, List.of(new StateMessage.Answer("a", Optional.empty(), Optional.empty())), true));
     }
 
     @Test

@@ -91,7 +91,7 @@ public final class Tampering {
 
     /** A response without a signature. */
     public static StateMessage.Answer unsigned(String member, byte[] value) {
-        return new StateMessage.Answer(member, Optional.of(new Value(value)));
+        return new StateMessage.Answer(member, Optional.of(new Value(value)), Optional.empty());
     }
 
     /** The response with its signature and another value. */

@@ -144,7 +144,8 @@ class TreeBacklogTest {
 
     @Test
     void theResponsesOfALargeSubtreeWaitForAFullLinkInOrder() {
-        StateMessage.Answer answer = new StateMessage.Answer("m", Optional.of(new Value(new byte[16 << 10])));
+        StateMessage.Answer answer =
+                new StateMessage.Answer("m", Optional.of(new Value(new byte[16 << 10])), Optional.empty());
         List<StateMessage> responses = IntStream.range(0, 1000)
                 .<StateMessage>mapToObj(i -> new StateMessage.Answers(i, 0, List.of(answer), false))
                 .toList();

@@ -356,7 +356,7 @@ final class FakeBackend extends AdminBackend {
 
         @Override
         public void sendResponse(long id, Optional<Value> answer) {
-            questions.responsesReceived(id, List.of(new StateMessage.Answer("a", answer)), true);
+            questions.responsesReceived(id, List.of(new StateMessage.Answer("a", answer, Optional.empty())), true);
         }
 
         @Override

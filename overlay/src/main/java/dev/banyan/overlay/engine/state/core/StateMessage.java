@@ -114,11 +114,6 @@ public sealed interface StateMessage {
      * @param failure why the member's responder failed; empty if it did not fail
      */
     record Answer(String member, Optional<Value> value, Optional<String> failure) {
-        /** A response without a failure. */
-        public Answer(String member, Optional<Value> value) {
-            this(member, value, Optional.empty());
-        }
-
         /** Its approximate length in a message, in bytes. */
         public int wireBytes() {
             return Key.OVERHEAD_BYTES
