@@ -21,6 +21,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -153,6 +155,33 @@ class FetchOnNodesTest {
                             .toArray())
                     .isEqualTo(content);
             assertThat(server.sentBytes()).isEqualTo(2L * content.length);
+        }
+    }
+
+    @Test
+    void theGroupReplacesADownloadThatTheDiskDamagesWhileItIsOffered() throws Exception {
+        byte[] content = content(300_000);
+        try (WebServer server = new WebServer().file("/model", content, "\"1\"");
+                Nodes nodes = nodes()) {
+            Nodes.Party party = nodes.party("g");
+            read(nodes, "a", fetch(party, "a", server.uri("/model"))).join();
+            await().until(() -> isNamed("a"));
+            Path cached = new ContentCache(directory.resolve("content-a"), 0)
+                    .items()
+                    .getFirst()
+                    .path();
+            FileTime modified = Files.getLastModifiedTime(cached);
+            byte[] damaged = content.clone();
+            damaged[200_000] ^= 1;
+            cached.toFile().setWritable(true);
+            Files.setLastModifiedTime(Files.write(cached, damaged, StandardOpenOption.WRITE), modified);
+
+            for (String member : List.of("b", "c")) {
+                FetchedContent fetched = fetch(party, member, server.uri("/model"));
+                assertThat(read(nodes, member, fetched).join().toArray()).isEqualTo(content);
+                assertThat(fetched.bypassReason()).isEmpty();
+            }
+            assertThat(server.sentBytes()).isLessThanOrEqualTo(2L * content.length);
         }
     }
 

@@ -405,7 +405,9 @@ final class TransferFile {
 
     /** Reads a chunk into a new frame, which the caller releases. */
     ByteBuf read(int index) throws StoreException {
-        return read(index, source == null ? this::readCopy : source::read);
+        // The checksums of a download must reveal damage here, because its recipients may have no other source.
+        PositionalRead fromCopy = isGrowingSource ? verifyingView(_ -> new byte[0])::read : this::readCopy;
+        return read(index, source == null ? fromCopy : source::read);
     }
 
     /** Reads one chunk: from the existing file at the target if it was verified there, and otherwise from the copy. */
