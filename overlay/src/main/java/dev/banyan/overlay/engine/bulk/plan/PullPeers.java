@@ -74,7 +74,7 @@ final class PullPeers {
         return chosen.stream()
                 .filter(other -> seat < 0 || !(plan.isParent(seat, other) || plan.isParent(other, seat)))
                 .map(plan.seats()::get)
-                .map(other -> new Routing.Peer(other.node(), other.dataAddress(), other.site()))
+                .map(StripePlan.Seat::peer)
                 .toList();
     }
 

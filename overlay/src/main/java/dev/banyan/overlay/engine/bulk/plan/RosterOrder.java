@@ -4,10 +4,8 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 
 /** Orders the members of a roster by their position in the group's tree. */
@@ -20,11 +18,10 @@ final class RosterOrder {
      */
     static List<RosterMember> depthFirst(SortedMap<NodeId, RosterMember> roster) {
         Map<NodeId, List<RosterMember>> children = new LinkedHashMap<>();
-        Set<NodeId> rosterIds = new LinkedHashSet<>(roster.keySet());
         List<RosterMember> startingPoints = new ArrayList<>();
         for (RosterMember member : roster.values()) {
             NodeId parent = member.parent().orElse(null);
-            if (parent != null && rosterIds.contains(parent)) {
+            if (parent != null && (children.containsKey(parent) || roster.containsKey(parent))) {
                 children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(member);
             } else {
                 startingPoints.add(member);
@@ -33,7 +30,7 @@ final class RosterOrder {
         // Members report their parents at different times, so the roster can contain a cycle. The members of a cycle
         // are not below any starting point so far, so append all members as further ones.
         startingPoints.addAll(roster.values());
-        Map<NodeId, RosterMember> visited = new LinkedHashMap<>();
+        Map<NodeId, RosterMember> visited = LinkedHashMap.newLinkedHashMap(roster.size());
         ArrayDeque<RosterMember> stack = new ArrayDeque<>(startingPoints);
         while (!stack.isEmpty()) {
             RosterMember member = stack.removeFirst();

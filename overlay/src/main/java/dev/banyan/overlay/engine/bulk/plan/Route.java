@@ -55,10 +55,10 @@ public record Route(
     /** Extracts a member's route. Members for which {@code gone} is true do not become candidates. */
     public static Route of(StripePlan plan, RosterMember member, boolean recipient, Predicate<NodeId> gone) {
         NodeId node = member.id();
-        Routing fullRouting = Routing.of(plan, node, member.site());
         Optional<Integer> seat = plan.seatOf(node);
         List<List<Peer>> candidates = new ArrayList<>();
         Set<NodeId> candidateIds = new LinkedHashSet<>();
+        List<Peer> diallingParents = new ArrayList<>();
         for (int stripe = 0; stripe < plan.stripeCount(); stripe++) {
             List<NodeId> found = new ArrayList<>();
             Predicate<NodeId> isExcluded = peer -> found.contains(peer) || gone.test(peer);
@@ -68,10 +68,13 @@ public record Route(
                         : plan.substitutes().upstreamForNewcomer(node, member.site(), stripe, isExcluded);
                 next.ifPresent(found::add);
             }
-            candidateIds.addAll(found);
             List<Peer> peers = new ArrayList<>(found.size());
             for (NodeId peer : found) {
-                peers.add(fullRouting.peer(peer).orElseThrow());
+                StripePlan.Seat parent = plan.seats().get(plan.seatOf(peer).orElseThrow());
+                peers.add(parent.peer());
+                if (candidateIds.add(peer) && seat.isPresent() && parent.dials(seat.get())) {
+                    diallingParents.add(parent.peer());
+                }
             }
             candidates.add(List.copyOf(peers));
         }
@@ -84,33 +87,19 @@ public record Route(
                     || candidateIds.contains(child.node())
                     || !child.siteOrNone().equals(member.site());
             if (isListed && child.node().isDialable() && children.size() < CHILDREN_MAX) {
-                children.add(new Peer(child.node(), child.dataAddress(), child.site()));
+                children.add(child.peer());
             }
         }
-        return new Route(
-                node,
-                seat.isPresent(),
-                recipient,
-                candidates,
-                children,
-                Optional.empty(),
-                reversals(fullRouting, candidateIds));
-    }
-
-    private static Reversals reversals(Routing fullRouting, Set<NodeId> candidateIds) {
-        List<Peer> children = new ArrayList<>();
-        for (NodeId child : fullRouting.dialledChildren()) {
-            if (children.size() < CHILDREN_MAX) {
-                children.add(fullRouting.peer(child).orElseThrow());
-            }
-        }
-        List<Peer> parents = new ArrayList<>();
-        for (NodeId parent : candidateIds) {
-            if (fullRouting.isDialledBy(parent)) {
-                parents.add(fullRouting.peer(parent).orElseThrow());
-            }
-        }
-        return children.isEmpty() && parents.isEmpty() ? Reversals.NONE : new Reversals(children, parents);
+        List<Peer> dialled = seat.flatMap(own -> plan.seats().get(own).dialledChildren())
+                .map(indices -> indices.stream()
+                        .limit(CHILDREN_MAX)
+                        .map(index -> plan.seats().get(index).peer())
+                        .toList())
+                .orElse(List.of());
+        Reversals reversals = dialled.isEmpty() && diallingParents.isEmpty()
+                ? Reversals.NONE
+                : new Reversals(dialled, diallingParents);
+        return new Route(node, seat.isPresent(), recipient, candidates, children, Optional.empty(), reversals);
     }
 
     public Route withPullPeers(StripePlan plan, Site site, TransferHeader header) {

@@ -97,9 +97,7 @@ public interface Routing {
 
             @Override
             public Optional<Peer> peer(NodeId node) {
-                return plan.seatOf(node)
-                        .map(plan.seats()::get)
-                        .map(otherSeat -> new Peer(node, otherSeat.dataAddress(), otherSeat.site()));
+                return plan.seatOf(node).map(plan.seats()::get).map(StripePlan.Seat::peer);
             }
         };
     }

@@ -108,6 +108,10 @@ public final class StripePlan {
             return site.orElse(Site.NONE);
         }
 
+        Routing.Peer peer() {
+            return new Routing.Peer(node, dataAddress, site);
+        }
+
         /** Whether this member dials the child with this seat index. */
         boolean dials(int child) {
             return dialledChildren.isPresent() && dialledChildren.get().contains(child);
