@@ -405,7 +405,8 @@ final class TransferFile {
 
     /** Reads a chunk into a new frame, which the caller releases. */
     ByteBuf read(int index) throws StoreException {
-        // The checksums of a download must reveal damage here, because its recipients may have no other source.
+        // A download is verified, because its recipients may have no other source. Each of its chunks has a checksum,
+        // so a chunk that fails it is compared with a digest that never matches.
         PositionalRead fromCopy = isGrowingSource ? verifyingView(_ -> new byte[0])::read : this::readCopy;
         return read(index, source == null ? fromCopy : source::read);
     }
